@@ -4,12 +4,14 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/samples.hpp"
 #include "client_process_test.hpp"
 #include "shard_program_test.hpp"
+#include "thin_program_test.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -33,6 +35,8 @@ class BusyProgram {
     bool stays_worker = false;
     Duration turn_progress_timeout{};
     Duration worker_progress_timeout{};
+    /// It takes its turns and shards with `hold`. Only the first four options apply then.
+    bool is_thin = false;
   };
   /// The shards are the first pieces, and the leadership and locks follow.
   struct Work {
@@ -48,7 +52,11 @@ class BusyProgram {
         stays_worker_(options.stays_worker) {
     client.stream.watch_groups();
     if (options.turn_count == 0) return;
-    leases_.push_back(stand({.group = "billing/partitions",
+    if (options.is_thin) {
+      thin_.emplace(script, client.link, thin_options(options));
+      return;
+    }
+    leases_.push_back(stand({.group = std::string(shard_group),
                              .needs_turn = false,
                              .shards = shard_count,
                              .hand_over_time = options.stays_worker ? hand_over_time : 30s,
@@ -67,6 +75,7 @@ class BusyProgram {
     client.step();
     work_.clear();
     if (is_hung) return;
+    if (thin_) return step_thin(*thin_);
     for (std::size_t place = 0; place < leases_.size(); ++place) {
       Lease& lease = leases_[place];
       const bool is_worker = place == 0;
@@ -76,7 +85,7 @@ class BusyProgram {
       if (is_lost) lost_at = now();
       lease.token = token;
       if (token != 0 && lease.ends_at == never && !(is_worker && stays_worker_)) {
-        lease.ends_at = now() + prng_.between({}, 25s);
+        lease.ends_at = now() + prng_.between({}, turn_time_max);
       }
       if (lease.ends_at <= now() || (is_lost && lease.candidacy->options().leads_once)) {
         lease.candidacy->resign(now());
@@ -113,6 +122,9 @@ class BusyProgram {
   bool is_hung = false;
 
  private:
+  static constexpr std::string_view shard_group = "billing/partitions";
+  static constexpr Duration turn_time_max = 25s;
+
   struct Lease {
     std::shared_ptr<election::Candidacy> candidacy;
     std::uint64_t token = 0;
@@ -120,6 +132,23 @@ class BusyProgram {
   };
 
   [[nodiscard]] Instant now() const { return client.link.world.now(); }
+
+  static ThinProgram::Options thin_options(const Options& options) {
+    std::vector<ThinProgram::Wish> wishes = {
+        {std::string(shard_group), {.shards = shard_count, .balance_after = 1s}},
+        {std::string(leased_group)}};
+    while (wishes.size() <= options.turn_count) {
+      wishes.push_back({"orders/" + std::to_string(wishes.size())});
+    }
+    return {std::move(wishes), options.ttl, options.seed, turn_time_max};
+  }
+  void step_thin(ThinProgram& thin) {
+    thin.step();
+    lost_at = thin.lost_at;
+    for (const auto& [wish, shard, token] : thin.work()) {
+      work_.push_back({wish == 0 ? shard : shard_count + wish - 1, token});
+    }
+  }
 
   Lease stand(CandidateOptions options) {
     options.id = sample::client_id(prng_.next());
@@ -131,6 +160,7 @@ class BusyProgram {
   Duration ttl_;
   bool stays_worker_;
   std::vector<Lease> leases_;
+  std::optional<ThinProgram> thin_;
   std::vector<Work> work_;
 };
 

@@ -51,6 +51,12 @@ class LastingFaults {
     return *this;
   }
 
+  /// All programs but the third use `hold`.
+  LastingFaults& with_thin_clients() {
+    has_thin_clients_ = true;
+    return *this;
+  }
+
   /// Returns what went wrong and the faults before it, or nothing.
   std::string run() {
     if (!start_cluster()) return "no cluster";
@@ -103,8 +109,12 @@ class LastingFaults {
     for (const std::size_t count = 3 + prng_.below(3); programs_.size() < count;) {
       std::vector<std::size_t> agents = shuffled(world().size());
       if (programs_.size() > 1 && prng_.chance(0.4)) agents.resize(1);
-      programs_.emplace_back(script_, BusyProgram::Options{agents, prng_.next(), ttl_,
-                                                           programs_.empty() ? 0 : turn_count_});
+      programs_.emplace_back(
+          script_, BusyProgram::Options{.agents = agents,
+                                        .seed = prng_.next(),
+                                        .ttl = ttl_,
+                                        .turn_count = programs_.empty() ? 0 : turn_count_,
+                                        .is_thin = has_thin_clients_ && programs_.size() != 2});
     }
   }
 
@@ -230,6 +240,7 @@ class LastingFaults {
   std::deque<BusyProgram> programs_;
   std::optional<FloodedAgent::Order> flood_order_;
   std::deque<FloodedAgent> flooded_;
+  bool has_thin_clients_ = false;
   std::string story_ = std::to_string(voter_count_) + " voters, ttl " + duration_text(ttl_) + "\n";
 };
 

@@ -84,6 +84,10 @@ class Checkers final : public Observer {
   void on_removal(const std::string& group, const std::string& id) { removals_.emplace(group, id); }
   /// A holder, or the witness of its end, asks to end this lease early.
   void on_release(const registry::MemberName& holder) { releases_.insert(holder); }
+  /// A client has sent `end`, which gives up every lease that this id has or gets.
+  void on_hold_end(const std::string& group, const std::string& id) {
+    ended_holds_.emplace(group, id);
+  }
   /// A write was acknowledged: it must be in what was committed.
   void on_joined(const std::string& group, const std::string& id, const registry::Result& result);
   void on_left(const std::string& group, const std::string& id, const registry::Result& result);
@@ -172,6 +176,7 @@ class Checkers final : public Observer {
   std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> appended_;
   std::set<registry::LeaseName> failed_checks_;
   std::set<GroupMember> removals_;
+  std::set<GroupMember> ended_holds_;
   std::set<registry::MemberName> releases_;
   TrialCounts counts_;
 };

@@ -36,6 +36,7 @@ void Checkers::check_lease(const registry::LeaseName& lease, const registry::Mem
   const std::string who = lease.id + " in " + lease.group;
   ++tally(cause == registry::Cause::expired ? "leases" : "checks").judged;
   if (releases_.contains({lease.group, lease.id, member.since})) return;
+  if (ended_holds_.contains({lease.group, lease.id})) return;
   switch (cause) {
     case registry::Cause::expired:
       ++counts_.expired;

@@ -4,6 +4,7 @@
 
 #include "../../drain_swarm_test.hpp"
 #include "../../election_swarm_test.hpp"
+#include "../../hold_swarm_test.hpp"
 #include "../../holders_test.hpp"
 #include "../../lasting_faults_test.hpp"
 #include "../../sharing_swarm_test.hpp"
@@ -37,6 +38,16 @@ TEST(BadLeases, AreObjectedTo) {
   expect_objection(LeaseMutant::releases_by_id, deliver_requests_late);
   expect_objection(LeaseMutant::all_end_with_member, lose_the_agent);
   expect_objection(LeaseMutant::restart_is_failure, tie_to_the_member);
+}
+
+TEST(BadHolds, AreObjectedTo) {
+  using enum election::HoldMutant;
+  static_assert(mutant_count<election::HoldMutant> == 5);
+  expect_objection(ignores_refusal, run_hold_swarm);
+  expect_objection(shows_old_view, run_hold_swarm, "an answer takes a grant back");
+  expect_objection(picks_token_again, run_hold_swarm, "an answer takes a grant back");
+  expect_objection(always_joins, hold_on_slow_disks, "nobody works");
+  expect_objection(confirms_failed_end, run_hold_swarm, "an end is confirmed too early");
 }
 
 TEST(BadElections, AreObjectedTo) {
