@@ -63,6 +63,10 @@ class Reader {
   void for_each(const Visit& visit) const;
   /// The same value, whose errors have the path of its list.
   [[nodiscard]] Reader named_as(const Reader& list) const;
+  /// The same value as a document of its own, whose first error goes to `problem`.
+  [[nodiscard]] Reader as_root(std::optional<FieldProblem>& problem) const {
+    return {json_, source_, problem};
+  }
   /// Its name in the object that contains it.
   [[nodiscard]] std::string_view name() const { return name_; }
 

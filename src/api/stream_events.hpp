@@ -33,6 +33,7 @@ inline constexpr EventKind<Instances> service_event{"service"};
 inline constexpr EventKind<Holder> serving_event{"serving"};
 inline constexpr EventKind<WatchStream> stream_event{"stream"};
 inline constexpr EventKind<WatchMark> watch_event{"watch"};
+inline constexpr EventKind<BellRing> bell_event{"bell"};
 inline constexpr EventKind<ErrorDetail> stale_event{"stale"};
 inline constexpr EventKind<QueryAnswer> query_answer_event{"answer"};
 inline constexpr EventKind<LogAnswer> log_answer_event{"answer"};
@@ -47,7 +48,8 @@ struct Events {};
 
 using ViewEvents = Events<view_event, reset_event>;
 using GroupEvents = Events<view_event, reset_event, position_event>;
-using SharedEvents = Events<stream_event, watch_event, stale_event, view_event, reset_event,
-                            position_event, shards_event, service_event, cluster_events, gap_event>;
+using SharedEvents =
+    Events<stream_event, watch_event, stale_event, bell_event, view_event, reset_event,
+           position_event, shards_event, service_event, cluster_events, gap_event>;
 
 }  // namespace rollcall::api

@@ -21,7 +21,7 @@ constexpr std::size_t single_calls_max = 8;
 
 api::LeaseCall shown_call(const lease::Call& call) {
   const bool is_join = call.request.action == Action::join;
-  return {.action = call.request.action,
+  return {.action = api::lease_action(call.request.action),
           .group = call.group,
           .id = call.member.id,
           .incarnation = call.request.incarnation,

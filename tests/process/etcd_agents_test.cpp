@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <array>
+
 #include <gmock/gmock.h>
 
 #include "process/agreement_cluster.hpp"
@@ -55,6 +57,56 @@ TEST_F(EtcdAgentsTest, ShardsAreAskedForAndMoveWithTheirRelease) {
 
   EXPECT_EQ(second_shard()["owner"], client_b);
   EXPECT_GT(second_shard()["token"], grant["token"]);
+}
+
+TEST_F(EtcdAgentsTest, HoldsTakeTurnsAndHandOverShardsAtAnyAgent) {
+  const Agents agents = start_voters(3);
+  std::size_t turn = 0;
+  // Each attempt goes to the next agent, with the latest ticket.
+  const auto hold = [&](Json& call, const Json& fields, const auto& is_wanted) {
+    Json answer;
+    EXPECT_TRUE(eventually([&] {
+      Json sent = call;
+      sent.update(fields);
+      const Answer all = ask(*agents[turn++ % 3], "POST", "/v1/leases", {{"calls", {sent}}});
+      answer = is_done(all) ? all.body.at("answers").at(0) : Json::object();
+      if (answer.contains("ticket")) call["ticket"] = answer["ticket"];
+      return is_wanted(answer);
+    })) << answer;
+    return answer.value("grants", Json::array());
+  };
+  const auto has_grants = [](std::size_t count) {
+    return [count](const Json& answer) {
+      return answer.contains("grants") && answer["grants"].size() == count;
+    };
+  };
+  const auto has_ended = [](const Json& answer) { return answer.contains("ended"); };
+  const auto calls_in = [](const std::string& name, const Json& terms) {
+    const Json first{{"action", "hold"}, {"group", name}, {"id", client_a}, {"member", terms}};
+    Json second = first;
+    second["id"] = client_b;
+    return std::array{first, second};
+  };
+  const Json nothing = Json::object();
+
+  auto lock = calls_in("orders/42", {{"ttl", "1h"}});
+  const Json held = hold(lock[0], nothing, has_grants(1));
+  hold(lock[1], nothing, has_grants(0));
+  EXPECT_EQ(hold(lock[0], nothing, has_grants(1)), held);
+  ASSERT_TRUE(is_done(ask(*agents[0], "POST", member_path("orders%2F42", client_a) + "/drain")));
+  hold(lock[0], nothing, has_ended);
+  hold(lock[1], nothing, has_grants(0));
+  hold(lock[0], {{"end", true}}, has_ended);
+  EXPECT_GT(hold(lock[1], nothing, has_grants(1)).at(0)["token"], held.at(0)["token"]);
+
+  auto workers = calls_in("clicks", {{"ttl", "1h"}, {"shards", 2}, {"balance_after", "0s"}});
+  hold(workers[0], nothing, has_grants(2));
+  hold(workers[1], nothing, has_grants(0));
+  const Json asked = hold(workers[0], nothing, [](const Json& answer) {
+                       return answer.contains("/grants/1/asked"_json_pointer);
+                     }).at(1);
+  hold(workers[0], {{"released", {asked}}}, has_grants(1));
+  EXPECT_GT(hold(workers[1], nothing, has_grants(1)).at(0)["token"], asked["token"]);
 }
 
 TEST_F(EtcdAgentsTest, WithoutAMajorityOfEtcdReadsGoOnAndWritesAreRefusedWithTheReason) {

@@ -288,9 +288,27 @@ class OpenApi(unittest.TestCase):
         for options in ("", "&count=true", "&numbers=true"):
             self.follow(f"/v1/logs/search?pattern=disk+full{options}").until("end")
 
+    def use_holds(self, shared, bell):
+        def hold(name, bell=bell, **fields):
+            call = {"action": "hold", "group": "report", "id": name, "member": {"ttl": "10m"}}
+
+            def decided():
+                body = {"bell": bell, "calls": [call | fields]}
+                answer, = self.ask("POST", "/v1/leases", body)["answers"]
+                return answer.get("status", 200) < 500 and answer
+
+            return eventually(decided)
+
+        first = hold("a7f3", bell="of-another-agent")
+        self.assertEqual(hold("c91e")["leader"], "a7f3")
+        self.assertIn("ended", hold("a7f3", ticket=first["ticket"], released=first["grants"]))
+        shared.until("bell")
+
     def use_shared_stream(self):
         shared = self.follow("/v1/watches", headers={"X-Rollcall-Heartbeat": "1s"})
-        path = f"/v1/watches/{shared.until('stream')['id']}"
+        stream = shared.until("stream")["id"]
+        self.use_holds(shared, stream)
+        path = f"/v1/watches/{stream}"
         for key, (event, watch) in enumerate([
                 ("view", {"type": "group", "name": "jobs"}),
                 ("reset", {"type": "group", "name": "jobs", "since": EXACT_MAX}),

@@ -94,9 +94,8 @@ http::Router make_api(const ApiContext& context, http::Guard guard) {
   add_reference_routes(routes);
   add_switch_routes(routes);
   add_group_routes(routes);
-  add_lease_routes(routes);
   add_shard_routes(routes);
-  add_watch_routes(routes, router);
+  add_lease_routes(routes, add_watch_routes(routes, router));
   add_openapi_route(routes, router);
   return router;
 }

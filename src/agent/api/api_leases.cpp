@@ -3,23 +3,23 @@
 #include <algorithm>
 #include <atomic>
 #include <bitset>
-#include <deque>
-#include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
+#include <unordered_set>
 #include <utility>
 
 #include <boost/describe/enum_to_string.hpp>
 
 #include "agent/api/call.hpp"
+#include "agent/api/hold_calls.hpp"
 #include "agent/api/member_audit.hpp"
+#include "agent/api/witness_offers.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "base/text.hpp"
-#include "io/system/random_seed.hpp"
+#include "runtime/embedding/hold_service.hpp"
 #include "runtime/embedding/lease_service.hpp"
 
-/// The libraries' way to hold leases: many calls in one request, and a witness for their process.
+/// How programs hold leases: many calls in one request, and a witness for their process.
 namespace rollcall::agent {
 namespace {
 
@@ -29,36 +29,14 @@ std::uint64_t next_lease_request_number() {
   return ++last;
 }
 
-/// The ids under which a process may send its descriptors. An id works once, and stands in for the
-/// token, which a client never sends to a socket that it was not configured with.
-///
-/// Threads: any.
-class WitnessOffers {
- public:
-  std::string make(std::uint64_t request_number) {
-    constexpr std::size_t open_max = 1024;
-    const std::lock_guard lock(mutex_);
-    if (open_.size() == open_max) open_.pop_front();
-    open_.push_back({.process = random_word() + random_word(), .number = request_number});
-    return open_.back().process;
-  }
-  /// Returns the request that got this offer. Its process is known by the offer's id from now on.
-  std::optional<runtime::WitnessedRequest> take(const std::string& id) {
-    const std::lock_guard lock(mutex_);
-    const auto found = std::ranges::find(open_, id, &runtime::WitnessedRequest::process);
-    if (found == open_.end()) return std::nullopt;
-    runtime::WitnessedRequest request = std::move(*found);
-    open_.erase(found);
-    return request;
-  }
+/// After a pause of this agent, the client may have taken its turn elsewhere long ago.
+http::Problem abandoned_join() {
+  return not_allowed("a join needs a connection that stays open until the answer");
+}
 
- private:
-  std::mutex mutex_;
-  std::deque<runtime::WitnessedRequest> open_;
-};
-
+/// For all actions but `hold`.
 void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place) {
-  using election::Action;
+  using Action = api::LeaseAction;
   const auto field = [place](const char* name) {
     return "calls[" + std::to_string(place) + "]." + name;
   };
@@ -74,16 +52,21 @@ void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place
     call.refuse(
         invalid_value("give the incarnation from the answer to the join", field("incarnation")));
   }
-  // After a pause of this agent, the client may have taken its turn elsewhere long ago.
+  for (const auto& [name, is_given] : {std::pair("ticket", !given.ticket.empty()),
+                                       {"released", !given.released.empty()},
+                                       {"end", given.end},
+                                       {"process", !given.process.empty()}}) {
+    if (is_given) call.refuse(invalid_value("only the action hold has this field", field(name)));
+  }
   if (given.action == Action::join && call.request.presence != http::Presence::waiting) {
-    call.refuse(not_allowed("a join needs a connection that stays open until the answer"));
+    call.refuse(abandoned_join());
   }
   if (given.member) call.expect_no_command(given.member->check);
 }
 
 void add_to_batch(lease::Batch& batch, api::LeaseCall&& given) {
   lease::Call& added = batch.calls.emplace_back();
-  added.request = {.action = given.action,
+  added.request = {.action = api::plain_action(given.action),
                    .incarnation = given.incarnation,
                    .shards = std::move(given.shards),
                    .has_lapsed = given.lapsed};
@@ -121,56 +104,149 @@ runtime::LeaseCaller caller_of(const Call& call, runtime::WitnessedRequest reque
   return caller;
 }
 
-void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
+/// Gathers the answers to the calls of one request, and sends them when it has all.
+///
+/// Threads: any, but only one for each place.
+class LeaseReplies {
+ public:
+  LeaseReplies(const Call& call, const api::LeaseCalls& given,
+               std::shared_ptr<WitnessOffers> offers)
+      : responder_(call.responder),
+        offers_(std::move(offers)),
+        socket_(call.context.witness_socket),
+        missing_(given.calls.size() + 1) {
+    shown_.answers.resize(given.calls.size());
+    for (std::size_t place = 0; place < given.calls.size(); ++place) {
+      wants_witness_[place] = given.calls[place].watch;
+    }
+  }
+
+  [[nodiscard]] std::uint64_t number() const { return number_; }
+  void note_unknown_bell() { shown_.unknown_bell = true; }
+  void put(std::size_t place, api::LeaseAnswer answer) {
+    shown_.answers[place] = std::move(answer);
+    count_down();
+  }
+  /// Nothing is sent before this, so the request can still be refused as a whole.
+  void accept() { count_down(); }
+
+ private:
+  static bool is_unwatched_lease(const api::LeaseAnswer& answer) {
+    if (answer.holding) return !answer.holding->watched;
+    return answer.position && answer.position->incarnation != 0 && !answer.position->is_watched;
+  }
+
+  void count_down() {
+    if (--missing_ > 0) return;
+    for (std::size_t place = 0; place < shown_.answers.size() && !shown_.offer; ++place) {
+      if (wants_witness_[place] && is_unwatched_lease(shown_.answers[place])) {
+        shown_.offer = {offers_->make(number_), socket_};
+      }
+    }
+    responder_.respond(json_answer(shown_));
+  }
+
+  http::Responder responder_;
+  std::shared_ptr<WitnessOffers> offers_;
+  std::string socket_;
+  std::uint64_t number_ = next_lease_request_number();
+  std::bitset<api::LeaseCalls::calls_max> wants_witness_;
+  api::LeaseAnswers shown_;
+  std::atomic<std::size_t> missing_;
+};
+
+/// The calls of one request that are to be served, with their places in it.
+struct LeaseWork {
+  lease::Batch batch;
+  std::vector<std::size_t> batch_places = {};
+  std::vector<std::pair<std::size_t, AcceptedHold>> holds = {};
+  std::unordered_set<std::string> hold_names = {};
+};
+
+std::optional<http::Problem> denial_of(const Call& call, const std::string& group) {
+  auto problem = call.token->scope.objection(http::Access::changes, NameKind::group, group);
+  if (Audit* const audit = problem ? call.context.audit : nullptr) {
+    audit->record_denial(*call.token, call.request, problem->message);
+  }
+  return problem;
+}
+
+std::optional<http::Problem> add_hold(LeaseWork& work, const Call& call, api::LeaseCall&& given,
+                                      std::size_t place) {
+  if (given.problem) return invalid_value(given.problem->message, given.problem->field);
+  if (auto denial = denial_of(call, given.group)) return denial;
+  if (!work.hold_names.insert(given.group + ' ' + given.id).second) {
+    return invalid_value("this request has another call of that hold; allowed: one at a time",
+                         "id");
+  }
+  auto hold = accept_hold(std::move(given));
+  if (!hold) return failure_problem(hold.error());
+  if (hold->call.may_join() && call.request.presence != http::Presence::waiting) {
+    return abandoned_join();
+  }
+  // All calls are answered together, so the shortest lease decides how long any may take.
+  work.batch.timeout = std::min(work.batch.timeout, hold->call.timeout_max());
+  work.holds.emplace_back(place, *std::move(hold));
+  return std::nullopt;
+}
+
+std::optional<http::Problem> add_plain_call(LeaseWork& work, Call& call, api::LeaseCall&& given,
+                                            std::size_t place) {
+  if (auto denial = denial_of(call, given.group)) return denial;
+  check_lease_call(call, given, place);
+  add_to_batch(work.batch, std::move(given));
+  work.batch_places.push_back(place);
+  return std::nullopt;
+}
+
+void serve(Groups& groups, LeaseWork work, runtime::HoldCaller caller,
+           const std::shared_ptr<LeaseReplies>& replies) {
+  runtime::serve_leases(groups, work.batch, caller.caller,
+                        [replies, places = std::move(work.batch_places)](const auto& answers) {
+                          for (std::size_t i = 0; i < places.size(); ++i) {
+                            replies->put(places[i], shown_answer(answers[i]));
+                          }
+                        });
+  if (work.holds.empty()) return;
+  const auto shared = std::make_shared<const runtime::HoldCaller>(std::move(caller));
+  for (auto& [its_place, hold] : work.holds) {
+    runtime::serve_hold(groups, std::move(hold.call), std::move(hold.process), shared,
+                        [replies, place = its_place](election::HoldAnswer answer) {
+                          replies->put(place,
+                                       answer ? shown_hold(*std::move(answer))
+                                              : failed_lease_call(failure_problem(answer.error())));
+                        });
+  }
+}
+
+void post_leases(const std::shared_ptr<WitnessOffers>& offers, const FindBell& find_bell,
+                 Call& call) {
   Groups* const groups = call.groups();
-  auto given = call.read<api::LeaseCalls>(call.object("calls, witness"));
+  auto given = call.read<api::LeaseCalls>(call.object("calls, witness, bell"));
   if (given.calls.size() > api::LeaseCalls::calls_max) {
     call.refuse_value("calls", std::to_string(given.calls.size()) + " calls",
                       "at most " + std::to_string(api::LeaseCalls::calls_max));
   }
   if (auto* const to = call.context.traffic) to->count_lease_calls(*call.token, given.calls.size());
-  lease::Batch batch{.timeout = call.timeout()};
+  LeaseWork work{.batch = {.timeout = call.timeout()}};
   if (call.is_refused) return;
-  batch.calls.reserve(given.calls.size());
-  std::bitset<api::LeaseCalls::calls_max> wants_witness;
-  // By place. A client sends all its leases together, so one that is denied must not fail the rest.
-  std::map<std::size_t, http::Problem> denied;
-  for (api::LeaseCall& one : given.calls) {
-    const std::size_t place = batch.calls.size() + denied.size();
-    if (auto problem =
-            call.token->scope.objection(http::Access::changes, NameKind::group, one.group)) {
-      if (Audit* const audit = call.context.audit) {
-        audit->record_denial(*call.token, call.request, problem->message);
-      }
-      denied.emplace(place, *std::move(problem));
-      continue;
-    }
-    check_lease_call(call, one, place);
-    wants_witness[batch.calls.size()] = one.watch;
-    add_to_batch(batch, std::move(one));
+  work.batch.calls.reserve(given.calls.size());
+  const auto replies = std::make_shared<LeaseReplies>(call, given, offers);
+  for (std::size_t place = 0; place < given.calls.size(); ++place) {
+    api::LeaseCall& one = given.calls[place];
+    // A client sends all its leases together, so one that is denied must not fail the rest.
+    const auto problem = one.action == api::LeaseAction::hold
+                             ? add_hold(work, call, std::move(one), place)
+                             : add_plain_call(work, call, std::move(one), place);
+    if (problem) replies->put(place, failed_lease_call(*problem));
   }
   if (call.is_refused) return;
-  const std::uint64_t number = next_lease_request_number();
-  auto answer = [offers, number, wants_witness, denied = std::move(denied),
-                 responder = call.responder,
-                 socket = call.context.witness_socket](const lease::Answers& answers) {
-    api::LeaseAnswers shown;
-    shown.answers.reserve(answers.size());
-    for (std::size_t i = 0; i < answers.size(); ++i) {
-      shown.answers.push_back(shown_answer(answers[i]));
-      const bool is_member = answers[i] && answers[i]->incarnation != 0;
-      if (is_member && wants_witness[i] && !answers[i]->is_watched && !shown.offer) {
-        shown.offer = {offers->make(number), socket};
-      }
-    }
-    for (const auto& [place, problem] : denied) {
-      shown.answers.insert(shown.answers.begin() + static_cast<std::ptrdiff_t>(place),
-                           failed_lease_call(problem));
-    }
-    responder.respond(json_answer(shown));
-  };
-  runtime::serve_leases(*groups, batch, caller_of(call, {given.witness, number}),
-                        std::move(answer));
+  const auto bell = given.bell.empty() ? nullptr : find_bell(given.bell, *call.token);
+  if (!given.bell.empty() && !bell) replies->note_unknown_bell();
+  replies->accept();
+  runtime::HoldCaller caller{caller_of(call, {given.witness, replies->number()}),
+                             work.batch.timeout, bell};
+  serve(*groups, std::move(work), std::move(caller), replies);
 }
 
 void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
@@ -194,9 +270,9 @@ void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
 
 }  // namespace
 
-void add_lease_routes(Routes& routes) {
+void add_lease_routes(Routes& routes, FindBell find_bell) {
   const auto offers = std::make_shared<WitnessOffers>();
-  routes.add(api::call_leases, std::bind_front(post_leases, offers),
+  routes.add(api::call_leases, std::bind_front(post_leases, offers, std::move(find_bell)),
              {.right = http::Right::write, .parameters = {"timeout"}});
   routes.add(api::add_witness, std::bind_front(put_witness, offers),
              {.right = http::Right::open, .serves_abstract_socket = true});

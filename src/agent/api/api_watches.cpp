@@ -16,6 +16,7 @@
 #include "agent/telemetry/agent_limits.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/random_seed.hpp"
+#include "runtime/embedding/bell.hpp"
 
 /// Streams that carry many watches. Each watch is served by the route of its own stream.
 namespace rollcall::agent {
@@ -31,7 +32,8 @@ struct SharedStreams {
 
   std::map<api::WatchType, const http::Route*> routes;
   std::map<std::string, SharedStream*> by_id;
-  std::size_t watches = 0;
+  /// Each hold that a bell follows counts as a watch.
+  std::shared_ptr<std::atomic<std::size_t>> watches = std::make_shared<std::atomic<std::size_t>>();
   std::shared_ptr<StaleStreams> stale;
 };
 
@@ -48,6 +50,11 @@ class WokenWatches {
     const std::lock_guard lock(mutex_);
     if (keys_.empty() && wake_) wake_();
     keys_.insert(key);
+  }
+  /// For news that belongs to no key.
+  void wake() {
+    const std::lock_guard lock(mutex_);
+    if (wake_) wake_();
   }
   std::set<std::uint64_t> take() {
     const std::lock_guard lock(mutex_);
@@ -107,17 +114,23 @@ class SharedStream final : public http::StreamSource {
   }
   ~SharedStream() override {
     all_->by_id.erase(id_);
-    all_->watches -= watches_.size();
+    *all_->watches -= watches_.size();
   }
 
   [[nodiscard]] const Token& opener() const { return *opener_; }
+  const std::shared_ptr<runtime::Bell>& bell() {
+    if (bell_) return bell_;
+    const runtime::Bell::Budget budget{all_->watches, SharedStreams::watches_max,
+                                       SharedStreams::watches_per_stream_max};
+    return bell_ = std::make_shared<runtime::Bell>(budget, [woken = woken_] { woken->wake(); });
+  }
   void remove(std::uint64_t key) {
-    all_->watches -= watches_.erase(key);
+    *all_->watches -= watches_.erase(key);
     polled_.erase(key);
   }
 
   [[nodiscard]] bool has_room_for(std::size_t count) const {
-    return all_->watches + count <= SharedStreams::watches_max &&
+    return *all_->watches + count <= SharedStreams::watches_max &&
            watches_.size() + count <= SharedStreams::watches_per_stream_max;
   }
 
@@ -130,7 +143,7 @@ class SharedStream final : public http::StreamSource {
     }
     ticket->is_of_group =
         watch.type == api::WatchType::group || watch.type == api::WatchType::shards;
-    if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
+    if (watches_.insert_or_assign(watch.key, ticket).second) ++*all_->watches;
     http::Request request{.method = "GET", .raw_path = std::string(api::open_watches.pattern)};
     // The watch's route checks the name against the token that these show.
     for (const char* const name : {"Authorization", "Cookie", "Host"}) {
@@ -160,6 +173,7 @@ class SharedStream final : public http::StreamSource {
       fill_from_due(out, bytes);
     }
     if (unfinished_) return http::StreamState::within_frame;
+    ring(out);
     report_staleness(out);
     return out.empty() ? http::StreamState::waiting : http::StreamState::more;
   }
@@ -200,6 +214,13 @@ class SharedStream final : public http::StreamSource {
       if (!found->second->wakes_itself) polled_.insert(last_key_);
       fill_from(found->second, /*is_marked=*/false, out, bytes);
     }
+  }
+
+  void ring(std::string& out) {
+    if (!bell_) return;
+    const api::BellRing ring{bell_->take(api::BellRing::ids_max)};
+    if (ring.ids.empty()) return;
+    http::append_frame(out, {.event = api::bell_event.name, .data = api::to_json(ring)});
   }
 
   /// Watches of services and events go on without a majority, but another agent may know more.
@@ -250,6 +271,7 @@ class SharedStream final : public http::StreamSource {
   std::uint64_t last_key_ = 0;
   std::shared_ptr<WokenWatches> woken_ = std::make_shared<WokenWatches>();
   std::set<std::uint64_t> polled_;  // watches of services and events, which do not wake themselves
+  std::shared_ptr<runtime::Bell> bell_;  // null until a request names it
   std::deque<std::uint64_t> due_;
   Instant sweep_at_{};
   Ticket unfinished_;  // the watch whose frame is sent in part
@@ -257,17 +279,24 @@ class SharedStream final : public http::StreamSource {
   bool has_begun_ = false;
 };
 
+SharedStream* find_stream(const SharedStreams& all, const std::string& id, const Token& token) {
+  const auto found = all.by_id.find(id);
+  const bool is_usable =
+      found != all.by_id.end() && token.may_use_stream_of(found->second->opener());
+  return is_usable ? found->second : nullptr;
+}
+
 void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
   const auto changes = call.read<api::WatchChanges>(call.object("add, remove"));
-  const auto found = all->by_id.find(call.path.at(0));
-  if (found == all->by_id.end() || !call.token->may_use_stream_of(found->second->opener())) {
+  SharedStream* const found = find_stream(*all, call.path.at(0), *call.token);
+  if (found == nullptr) {
     call.refuse({.status = 404,
                  .code = "unknown-stream",
                  .message = "this agent has no such stream; open one with GET /v1/watches",
                  .field = "id"});
   }
-  if (call.is_refused) return;
-  SharedStream& stream = *found->second;
+  if (call.is_refused || found == nullptr) return;
+  SharedStream& stream = *found;
   for (const std::uint64_t key : changes.remove) stream.remove(key);
   if (!stream.has_room_for(changes.add.size())) {
     return call.refuse({.status = 503,
@@ -278,17 +307,17 @@ void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
                                    std::to_string(SharedStreams::watches_max) + " at an agent"});
   }
   for (const api::Watch& watch : changes.add) stream.add(watch, call);
-  call.respond(json_answer(api::WatchStream{found->first}));
+  call.respond(json_answer(api::WatchStream{call.path.at(0)}));
 }
 
 }  // namespace
 
-void add_watch_routes(Routes& routes, const http::Router& router) {
+FindBell add_watch_routes(Routes& routes, const http::Router& router) {
   const auto all = std::make_shared<SharedStreams>();
   all->stale = routes.stale_streams();
   if (AgentLimits* const limits = routes.context().limits) {
     limits->add([all] {
-      return std::vector<LimitUsage>{{"watches", all->watches, SharedStreams::watches_max}};
+      return std::vector<LimitUsage>{{"watches", *all->watches, SharedStreams::watches_max}};
     });
   }
   routes.add(api::open_watches, [all](Call& call) {
@@ -303,6 +332,10 @@ void add_watch_routes(Routes& routes, const http::Router& router) {
     if (route.pattern == api::watch_service.pattern) all->routes[api::WatchType::service] = &route;
     if (route.pattern == api::follow_events.pattern) all->routes[api::WatchType::events] = &route;
   }
+  return [all](const std::string& id, const Token& token) {
+    SharedStream* const stream = find_stream(*all, id, token);
+    return stream == nullptr ? nullptr : stream->bell();
+  };
 }
 
 }  // namespace rollcall::agent

@@ -23,6 +23,10 @@
 #include "api/operations.hpp"
 #include "http/router.hpp"
 
+namespace rollcall::runtime {
+class Bell;
+}
+
 /// What the routes of the HTTP API are made of.
 namespace rollcall::agent {
 
@@ -147,6 +151,9 @@ class Routes {
   std::shared_ptr<StaleStreams> stale_streams_;
 };
 
+/// The bell of the shared stream with this id. Null if this agent has none that the token may use.
+using FindBell = std::function<std::shared_ptr<runtime::Bell>(const std::string& id, const Token&)>;
+
 // One function for each family of paths, in api_<family>.cpp.
 void add_member_routes(Routes& routes);
 void add_status_routes(Routes& routes);
@@ -165,10 +172,10 @@ void add_reference_routes(Routes& routes);
 void add_switch_routes(Routes& routes);
 void add_group_routes(Routes& routes);
 void add_group_list_route(Routes& routes);
-void add_lease_routes(Routes& routes);
 void add_shard_routes(Routes& routes);
 /// After the routes of groups, shards, services and events, which it uses.
-void add_watch_routes(Routes& routes, const http::Router& router);
+FindBell add_watch_routes(Routes& routes, const http::Router& router);
+void add_lease_routes(Routes& routes, FindBell find_bell);
 /// Describes what the router has by then.
 void add_openapi_route(Routes& routes, const http::Router& router);
 

@@ -10,7 +10,7 @@ namespace rollcall::agent {
 namespace {
 
 TEST(RouteWork, ABatchIsAsUrgentAsItsLeastUrgentCall) {
-  using election::Action;
+  using Action = api::LeaseAction;
   for (const auto& [action, work] : {std::pair(Action::read, http::Work::renewal),
                                      {Action::renew, http::Work::renewal},
                                      {Action::release, http::Work::release},

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/types/groups.hpp"
+#include "api/types/holds.hpp"
 #include "api/types/status.hpp"
 #include "election/messages.hpp"
 
@@ -32,8 +33,21 @@ ROLLCALL_API_FIELD(election::Position::is_draining, .name = "draining");
 ROLLCALL_API_FIELD(election::Position::is_leader_plain, .name = "leader_plain",
                    .help = "The leader has joined as a plain member, and takes no turn.");
 
+/// Those of election::Action, and `hold`, which the agent turns into them.
+enum class LeaseAction : std::uint8_t { read, join, renew, release, hand_over, drain, hold };
+BOOST_DESCRIBE_ENUM(LeaseAction, read, join, renew, release, hand_over, drain, hold);
+
+constexpr LeaseAction lease_action(election::Action action) {
+  return static_cast<LeaseAction>(action);
+}
+/// Not for `hold`.
+constexpr election::Action plain_action(LeaseAction action) {
+  return static_cast<election::Action>(action);
+}
+static_assert(lease_action(election::Action::drain) == LeaseAction::drain);
+
 struct LeaseCall {
-  election::Action action = {};
+  LeaseAction action = {};
   std::string group = {};
   std::string id = {};
   std::uint64_t incarnation = 0;
@@ -42,15 +56,23 @@ struct LeaseCall {
   bool watch = false;
   std::vector<HeldShard> shards = {};
   bool lapsed = false;
+  std::string ticket = {};
+  std::vector<HeldShard> released = {};
+  bool end = false;
+  std::string process = {};
+  /// Not a field: the first thing that is wrong in the JSON of a hold.
+  std::optional<FieldProblem> problem = {};
 };
 BOOST_DESCRIBE_STRUCT(LeaseCall, (),
-                      (action, group, id, incarnation, member, claim, watch, shards, lapsed));
+                      (action, group, id, incarnation, member, claim, watch, shards, lapsed, ticket,
+                       released, end, process));
 template <>
 inline constexpr bool is_sparse<LeaseCall> = true;
 ROLLCALL_API_FIELD(LeaseCall::action, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::group, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::id, .is_required = true);
-ROLLCALL_API_FIELD(LeaseCall::incarnation, .help = "Required for all but a read and a join.");
+ROLLCALL_API_FIELD(LeaseCall::incarnation,
+                   .help = "Required for all but a read, a join and a hold.");
 ROLLCALL_API_FIELD(LeaseCall::shards, .help = "What a hand_over releases.");
 ROLLCALL_API_FIELD(
     LeaseCall::lapsed,
@@ -58,14 +80,33 @@ ROLLCALL_API_FIELD(
 ROLLCALL_API_FIELD(LeaseCall::claim,
                    .help = "A random text. A read says whether a join with it created the member.");
 ROLLCALL_API_FIELD(LeaseCall::watch, .help = "End the lease when the witness sees its holder end.");
+ROLLCALL_API_FIELD(LeaseCall::ticket, .help = "For a hold: from its latest answer.");
+ROLLCALL_API_FIELD(LeaseCall::released, .help = "For a hold: the grants whose work has stopped.");
+ROLLCALL_API_FIELD(LeaseCall::end, .help = "For a hold: all its work has stopped, and it leaves.");
+ROLLCALL_API_FIELD(LeaseCall::process, .help =
+                                           "For a hold: end the lease when this process ends. "
+                                           "BOOT_ID:PID_NAMESPACE:PID:START_TIME");
+
+/// A mistake in a hold fails only that call. One in any other call fails the whole request.
+template <>
+struct Codec<LeaseCall> : ObjectCodec<LeaseCall> {
+  static void read(const Reader& in, LeaseCall& call, const Field& field) {
+    const auto action = in.find({.name = "action"});
+    const bool is_hold = action && action->text() == "hold";
+    ObjectCodec::read(is_hold ? in.as_root(call.problem) : in, call, field);
+  }
+};
 
 struct LeaseCalls {
   static constexpr std::size_t calls_max = 256;
 
   std::vector<LeaseCall> calls = {};
   std::string witness = {};
+  std::string bell = {};
 };
-BOOST_DESCRIBE_STRUCT(LeaseCalls, (), (calls, witness));
+BOOST_DESCRIBE_STRUCT(LeaseCalls, (), (calls, witness, bell));
+ROLLCALL_API_FIELD(LeaseCalls::bell,
+                   .help = "The id of a stream from GET /v1/watches, which rings for these holds.");
 template <>
 inline constexpr bool is_sparse<LeaseCalls> = true;
 
@@ -73,11 +114,15 @@ struct LeaseAnswer {
   unsigned status = 200;
   std::optional<election::Position> position = {};
   std::optional<ErrorDetail> error = {};
+  std::optional<Holding> holding = {};
+  std::optional<election::HoldEnd> ended = {};
 };
-BOOST_DESCRIBE_STRUCT(LeaseAnswer, (), (status, position, error));
+BOOST_DESCRIBE_STRUCT(LeaseAnswer, (), (status, position, error, holding, ended));
 template <>
 inline constexpr bool is_sparse<LeaseAnswer> = true;
 ROLLCALL_API_FIELD(LeaseAnswer::status, .help = "The HTTP status of the error.");
+ROLLCALL_API_FIELD(LeaseAnswer::holding, .is_flat = true);
+ROLLCALL_API_FIELD(LeaseAnswer::ended, .help = "The hold is over for good.");
 
 struct WitnessOffer {
   std::string id = {};
@@ -88,8 +133,12 @@ BOOST_DESCRIBE_STRUCT(WitnessOffer, (), (id, socket));
 struct LeaseAnswers {
   std::vector<LeaseAnswer> answers = {};
   std::optional<WitnessOffer> offer = {};
+  bool unknown_bell = false;
 };
-BOOST_DESCRIBE_STRUCT(LeaseAnswers, (), (answers, offer));
+BOOST_DESCRIBE_STRUCT(LeaseAnswers, (), (answers, offer, unknown_bell));
+ROLLCALL_API_FIELD(LeaseAnswers::unknown_bell,
+                   .help = "This agent has no such stream, so no bell rings for these holds.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(LeaseAnswers::offer, .help = "Only if a lease could not be watched.",
                    .if_default = Default::omitted);
 
