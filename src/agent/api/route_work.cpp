@@ -3,6 +3,7 @@
 #include "agent/api/route_work.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "api/operations.hpp"
 
@@ -11,16 +12,64 @@ namespace {
 
 using http::Work;
 
-/// A batch is as urgent as its least urgent call. A holder reads as a part of some renewals.
+std::string_view after_blanks(std::string_view text) {
+  while (!text.empty() && text.front() <= ' ') text.remove_prefix(1);
+  return text;
+}
+
+/// The place of the closing quote, or the size of the text.
+std::size_t end_of_string(std::string_view json, std::size_t at) {
+  while (at < json.size() && json[at] != '"') at += json[at] == '\\' ? 2 : 1;
+  return std::min(at, json.size());
+}
+
+/// What decides the urgency of one call in POST /v1/leases.
+struct LeaseCallOutline {
+  /// `value` is the rest of the body, from that of the field on.
+  void note(std::string_view field, std::string_view value) {
+    if (field == "action") action = value;
+    if (field == "ticket") has_ticket = value.starts_with('"') && !value.starts_with(R"("")");
+    if (field == "end") gives_up = gives_up || value.starts_with("true");
+    if (field == "released") {
+      gives_up =
+          gives_up || (value.starts_with('[') && after_blanks(value.substr(1)).starts_with('{'));
+    }
+  }
+
+  /// A holder reads as a part of some renewals.
+  [[nodiscard]] Work work() const {
+    if (action.starts_with(R"("renew")") || action.starts_with(R"("read")")) return Work::renewal;
+    if (action.starts_with(R"("join")")) return Work::write;
+    if (!action.starts_with(R"("hold")") || gives_up) return Work::release;
+    return has_ticket ? Work::renewal : Work::write;
+  }
+
+  std::string_view action;
+  bool has_ticket = false;
+  bool gives_up = false;
+};
+
+/// A batch is as urgent as its least urgent call. This runs before admission, so it only scans the
+/// body, and leaves its mistakes to the route.
 Work work_of_lease_calls(std::string_view body) {
-  constexpr std::string_view key = R"("action")";
+  constexpr int depth_of_call = 3;
   Work work = Work::renewal;
-  for (auto at = body.find(key); at != std::string_view::npos; at = body.find(key)) {
-    body.remove_prefix(std::min(body.find_first_not_of(": \t\r\n", at + key.size()), body.size()));
-    if (body.starts_with(R"("join")")) return Work::write;
-    if (body.starts_with(R"("release")") || body.starts_with(R"("hand)") ||
-        body.starts_with(R"("drain")")) {
-      work = Work::release;
+  LeaseCallOutline call;
+  int depth = 0;
+  for (std::size_t at = 0; at < body.size(); ++at) {
+    if (body[at] == '{' || body[at] == '[') {
+      ++depth;
+    } else if ((body[at] == '}' || body[at] == ']') && depth-- == depth_of_call) {
+      const Work its_work = std::exchange(call, {}).work();
+      if (its_work == Work::write) return Work::write;
+      if (its_work == Work::release) work = Work::release;
+    } else if (body[at] == '"') {
+      const std::size_t begin = at + 1;
+      at = end_of_string(body, begin);
+      const std::string_view rest = after_blanks(body.substr(std::min(at + 1, body.size())));
+      if (depth == depth_of_call && rest.starts_with(':')) {
+        call.note(body.substr(begin, at - begin), after_blanks(rest.substr(1)));
+      }
     }
   }
   return work;

@@ -24,6 +24,32 @@ TEST(RouteWork, ABatchIsAsUrgentAsItsLeastUrgentCall) {
   }
 }
 
+TEST(RouteWork, AHoldIsAWriteOnlyWhileItMayJoin) {
+  using enum http::Work;
+  const std::string renewal_of_another = R"({"action":"hold","group":"end","ticket":"t1-3"})";
+  for (const auto& [fields, work] : {
+           std::pair(R"("ticket":"t1-7")", renewal),
+           {R"("released": [ ], "end": false, "ticket" : "t1-7")", renewal},
+           {R"("released":null,"ticket":"t1-7","member":{"meta":{"end":"true","a":"\"}{"}})",
+            renewal},
+           {R"("ticket":"t1-7","released":[ {"shard":3,"token":7}])", release},
+           {R"("ticket":"t1-7","end":true)", release},
+           {R"("end": true)", release},
+           {R"("member":{"ttl":"10s","meta":{"ticket":"INC-4711"}})", write},
+           {R"("ticket":"")", write},
+           {R"("ticket":null)", write},
+       }) {
+    const std::string body = R"({"calls":[)" + renewal_of_another + ",{" + fields +
+                             R"(,"action":"hold"},)" + renewal_of_another + "]}";
+    EXPECT_EQ(work_of({.method = "POST", .raw_path = "/v1/leases", .body = body}), work) << fields;
+    for (std::size_t size = 0; size < body.size(); ++size) {
+      const http::Work cut =
+          work_of({.method = "POST", .raw_path = "/v1/leases", .body = body.substr(0, size)});
+      EXPECT_TRUE(cut == renewal || cut == work) << body.substr(0, size);
+    }
+  }
+}
+
 TEST(RouteWork, NamesInAPathDoNotChangeItsKind) {
   using enum http::Work;
   EXPECT_EQ(work_of({"POST", "/v1/groups/orders%2F7/members/db1/heartbeat"}), renewal);
