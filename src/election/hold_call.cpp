@@ -47,6 +47,9 @@ std::expected<HoldCall, Error> HoldCall::of(HoldRequest request) {
   if (request.group == registry::auto_group) {
     return invalid_hold("group", "found 'auto'; allowed: the name of a group");
   }
+  if (request.has_lapsed && !request.is_end) {
+    return invalid_hold("lapsed", "a hold that has expired is over; allowed only beside 'end'");
+  }
   if (request.ticket.empty()) {
     if (!request.released.empty() && !request.is_end) {
       return invalid_hold("ticket", "send the ticket of the latest answer with what you release");
@@ -227,9 +230,11 @@ Call HoldCall::call(Action action) {
 
 Holding HoldCall::holding(std::vector<HeldShard> grants) const {
   const LeaseTerms terms{ticket_.ttl};
+  // A waiter or a worker may get a grant at any time, and its bell may be missing or dead.
+  const Duration paced_ttl = ticket_.token == 0 ? std::min(terms.ttl, default_ttl) : terms.ttl;
   return {.ticket = ticket_text(ticket_, request_.group, request_.member.id),
           .valid_for = terms.ttl - terms.margin(),
-          .again_after = terms.heartbeat_interval(),
+          .again_after = LeaseTerms{paced_ttl}.heartbeat_interval(),
           .is_watched = is_watched_,
           .grants = std::move(grants)};
 }

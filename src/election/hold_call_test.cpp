@@ -89,6 +89,20 @@ TEST_F(HoldCallTest, CountsWithTheEntrysTtlIfThatIsShorter) {
   EXPECT_EQ(holding_of(call.on_answer(Position(), &copy_)).valid_for, 1750ms);
 }
 
+TEST_F(HoldCallTest, ALongTtlDelaysOnlyTheCallsOfAHolder) {
+  const auto again_after = [this](const std::string& name, registry::Terms terms) {
+    apply(registry::Join{name, {.id = id_, .ttl = 10min}, terms});
+    HoldCall call = HoldCall::of({name, {.id = id_, .ttl = 10min}}).value();
+    call.start(&copy_);
+    return holding_of(call.on_answer(Position(), &copy_)).again_after;
+  };
+  apply(registry::Join{"taken", {.id = sample::client_id(2), .ttl = 10min}});
+
+  EXPECT_EQ(again_after("free", {}), 150s);
+  EXPECT_EQ(again_after("taken", {}), 2500ms);
+  EXPECT_EQ(again_after(group, {.shards = 2, .hand_over_time = 30s}), 2500ms);
+}
+
 TEST_F(HoldCallTest, KeepsTheLeaseAndAsksAgainSoonIfAReleaseFails) {
   join(10s, {.shards = 2, .hand_over_time = 30s});
   HoldCall call = call_with({1, 1, 0, 10s}, {{1, 1}, {0, 99}, {4000, 1}});

@@ -267,6 +267,7 @@ class HoldTest(unittest.TestCase):
             (400, "member.shards", {"member": {"shards": 4097}}),
             (400, "member.check", {"member": {"check": {"type": "tcp"}}}),
             (400, "member.ends_with_member", {"member": {"ends_with_member": True}}),
+            (400, "lapsed", {"lapsed": True}),
             (400, "process", {"process": "4711"}), (400, "incarnation", {"incarnation": 1}),
             (400, "shards", {"shards": [{"shard": 0, "token": 1}]}), (400, "ende", {"ende": True}),
             (409, "limit", {"member": {"limit": 2}}),

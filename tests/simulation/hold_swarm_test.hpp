@@ -98,7 +98,7 @@ class HoldSwarm {
     std::vector<Fault> faults = {&Self::kill,        &Self::pause,         &Self::give_up,
                                  &Self::break_bells, &Self::lose_messages, &Self::fail_agent,
                                  &Self::fail_leader, &Self::slow_disks,    &Self::drain,
-                                 &Self::fall_behind};
+                                 &Self::fall_behind, &Self::refuse};
     prng_.shuffle(std::span(faults));
     faults.resize(2 + prng_.below(faults.size() - 1));
     return faults;
@@ -122,6 +122,10 @@ class HoldSwarm {
   }
   void lose_messages() {
     for (Program& one : programs_) one.link.faults.mishap_chance = prng_.chance(0.7) ? 0.3 : 0.8;
+  }
+  void refuse() {
+    const std::size_t agent = prng_.below(world().size());
+    for (Program& one : programs_) one.link.faults.refusals[agent] = ErrorCode::denied;
   }
   void fail_agent() { fail(prng_.below(world().size())); }
   void fail_leader() { fail(world().leader().value_or(0)); }

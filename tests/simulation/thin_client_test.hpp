@@ -25,8 +25,7 @@ class ThinClient {
   ThinClient(LogScript& script, const ClientLink& link, Duration ttl, std::uint64_t seed)
       : script_(script),
         link_(link),
-        timeout_(std::clamp<Duration>(ttl / std::max<int>(4, 2 * static_cast<int>(agent_count())),
-                                      100ms, 5s)),
+        timeout_(timeout_for(ttl, static_cast<int>(link.agents.size()))),
         prng_(seed) {}
 
   void add(Hold hold) { holds_.push_back(std::move(hold)); }
@@ -69,6 +68,9 @@ class ThinClient {
     election::ToldPosition told;
   };
 
+  static Duration timeout_for(Duration ttl, int agents) {
+    return std::max<Duration>(std::min<Duration>(ttl, 10s) / std::max(4, 2 * agents), 100ms);
+  }
   [[nodiscard]] WholeCluster& world() const { return script_.world; }
   [[nodiscard]] Instant now() const { return world().now(); }
   [[nodiscard]] std::size_t agent_count() const { return link_.agents.size(); }

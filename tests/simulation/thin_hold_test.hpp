@@ -67,7 +67,7 @@ class ThinHold {
   /// Rule 3.
   void on_time(Instant now) {
     if (has_ended_ || jobs_.empty() || now < deadline_) return;
-    request_.has_lapsed = true;
+    has_expired_ = true;
     lose();
   }
   void ring() { due_at_ = {}; }
@@ -146,6 +146,7 @@ class ThinHold {
   }
   void end() {
     has_ended_ = true;
+    request_.has_lapsed = has_expired_;
     if (!std::exchange(request_.is_end, true)) due_at_ = {};
   }
 
@@ -169,6 +170,7 @@ class ThinHold {
   Instant sent_at_ = never;
   bool has_sent_end_ = false;
   bool is_leaving_ = false;
+  bool has_expired_ = false;
   bool has_ended_ = false;
   bool is_confirmed_ended_ = false;
   bool is_lost_ = false;
