@@ -93,4 +93,11 @@ Problem too_much_unsent(const Limits& limits) {
                      bytes_text(limits.unsent_bytes_max) + "; try again later"};
 }
 
+Problem answer_withheld(const Limits& limits) {
+  return {.status = 504,
+          .code = "timeout",
+          .message = "this request was served, but its answer is not sent, because " +
+                     too_much_unsent(limits).message};
+}
+
 }  // namespace rollcall::http

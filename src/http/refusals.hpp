@@ -25,5 +25,7 @@ Problem too_slow(const Limits& limits);
 Problem too_many_connections(const Limits& limits);
 Problem too_many_waiting(Work work);
 Problem too_much_unsent(const Limits& limits);
+/// 504, in place of such an answer to a request that may have changed something.
+Problem answer_withheld(const Limits& limits);
 
 }  // namespace rollcall::http

@@ -149,7 +149,9 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   OverloadReport overloads_{policy_};
   ConnectionTable connections_{limits_, overloads_};
   Scheduler scheduler_{io_, std::bind_front(&Core::refuse, this)};
-  UnsentAnswers unsent_{limits_.unsent_bytes_max};
+  UnsentAnswers unsent_reads_{limits_.unsent_bytes_max, std::size_t{64} << 10U};
+  /// Apart, so that slow readers of lists cost no lease. The shards of one worker count as small.
+  UnsentAnswers unsent_leases_{limits_.unsent_bytes_max, std::size_t{256} << 10U};
   std::shared_ptr<AnswerInbox> inbox_ = std::make_shared<AnswerInbox>(io_, *this);
   std::thread thread_;
 };
@@ -351,9 +353,13 @@ void Server::Core::on_answer(Answer answer) {
   const std::shared_ptr<Connection> connection = connections_.find(answer.connection);
   if (!connection) return;
   if (const auto* const response = std::get_if<Response>(&answer.what)) {
-    const bool has_room = !connection->only_reads() || unsent_.admit(response->body);
-    return has_room ? respond(*connection, *response)
-                    : refuse(*connection, too_much_unsent(limits_));
+    if (connection->only_reads() && !unsent_reads_.admit(response->body)) {
+      return refuse(*connection, too_much_unsent(limits_));
+    }
+    if (concerns_leases(answer.demand.work) && !unsent_leases_.admit(response->body)) {
+      return refuse(*connection, answer_withheld(limits_));
+    }
+    return respond(*connection, *response);
   }
   if (!has_room_for_watcher(*connection)) return;
   if (auto* const waiting = std::get_if<WaitingAnswer>(&answer.what)) {

@@ -51,6 +51,7 @@ struct Limits {
   /// The kernel's send buffer of each connection; 0 leaves it to the system.
   int send_buffer_bytes = 0;
   /// Of large answers that clients have not taken yet. Beyond it, large reads are refused.
+  /// Answers about leases have as much again.
   std::size_t unsent_bytes_max = std::size_t{128} << 20U;
 };
 

@@ -98,6 +98,24 @@ TEST_F(ServerTest, RefusesALargeReadWhileSlowReadersHoldTooMuch) {
   EXPECT_TRUE(eventually([&] { return read(100'000).read_answer().status == 200; }));
 }
 
+TEST_F(ServerTest, BoundsUnreadAnswersToRenewalsApartFromThoseToReads) {
+  start({.unsent_bytes_max = 1'000'000});
+  const auto ask = [this](const std::string& request, std::size_t bytes) {
+    RawSocket socket = connect();
+    socket.send(request + " HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
+    take_kept().respond(json_response(200, std::string(bytes, 'x')));
+    return socket;
+  };
+  const std::string renewal = "POST /keep?renewal=1";
+  const RawSocket slow_reader = ask("GET /keep", 30'000'000);
+  EXPECT_EQ(ask(renewal, 300'000).read_answer().status, 200);
+
+  const RawSocket slow_holder = ask(renewal, 30'000'000);
+
+  EXPECT_EQ(ask(renewal, 300'000).read_answer().status, 504);
+  EXPECT_EQ(ask(renewal, 160'000).read_answer().status, 200);
+}
+
 TEST_F(ServerTest, LetsSilentConnectionsMakeRoomTheOldestFirst) {
   start({.connections_max = 3, .stall_max_when_full = 1h});
   RawSocket busy = connect();

@@ -16,12 +16,14 @@ class UnsentAnswers {
  public:
   using Body = std::shared_ptr<const std::string>;
 
-  explicit UnsentAnswers(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+  /// An answer of up to `small_bytes` is always sent.
+  UnsentAnswers(std::size_t bytes_max, std::size_t small_bytes)
+      : bytes_max_(bytes_max),
+        small_bytes_(small_bytes) {}
 
   /// Returns false if the body must not be sent. It counts for as long as it exists.
   bool admit(const Body& body) {
-    constexpr std::size_t small_bytes = std::size_t{64} << 10U;
-    if (!body || body->size() <= small_bytes || sizes_.contains(body)) return true;
+    if (!body || body->size() <= small_bytes_ || sizes_.contains(body)) return true;
     std::erase_if(sizes_, [](const auto& one) { return one.first.expired(); });
     std::size_t bytes = 0;
     for (const auto& [held, size] : sizes_) bytes += size;
@@ -32,6 +34,7 @@ class UnsentAnswers {
 
  private:
   std::size_t bytes_max_;
+  std::size_t small_bytes_;
   std::map<Body::weak_type, std::size_t, std::owner_less<>> sizes_;
 };
 

@@ -26,6 +26,10 @@ constexpr bool is_urgent(Work work) {
   return work < Work::other;
 }
 
+constexpr bool concerns_leases(Work work) {
+  return work == Work::renewal || work == Work::release || work == Work::write;
+}
+
 /// What one request needs.
 struct Demand {
   Work work = Work::other;
