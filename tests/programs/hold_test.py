@@ -305,6 +305,11 @@ class OneAgent(unittest.TestCase):
         limits = self.here.ask("GET", "/v1/status")[1]["limits"]
         return next(one["used"] for one in limits if one["name"] == "watches")
 
+    def metrics(self):
+        with contextlib.closing(http.client.HTTPConnection(self.here.http)) as agent:
+            agent.request("GET", "/metrics", headers={"Authorization": f"Bearer {self.rig.token}"})
+            return agent.getresponse().read().decode()
+
     def test_a_hold_outlasts_a_restart_and_is_told_that_its_bell_has_not(self):
         hold = Hold("scheduler")
         token, = hold.tokens(self.here)
@@ -351,6 +356,7 @@ class OneAgent(unittest.TestCase):
         for holds in (holders, waiters, holders):
             ask_all(holds)
         eventually(lambda: self.watches() == 1200, self.watches)
+        self.assertRegex(self.metrics(), r"rollcall_token_watches\S* 1200\n")
         ask_all(holders, end=True)
         rung = []
         while len(rung) < len(waiters):

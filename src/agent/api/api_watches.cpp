@@ -107,7 +107,8 @@ class SharedStream final : public http::StreamSource {
   SharedStream(std::shared_ptr<SharedStreams> all, const Call& call)
       : all_(std::move(all)),
         opener_(call.token),
-        sign_in_(call.context.sign_in) {
+        sign_in_(call.context.sign_in),
+        traffic_(call.context.traffic) {
     // Readers from before that header would take the event "stale" for one of a watch.
     if (call.request.header(http::QuickHeartbeats::header)) stale_check_at_ = Instant();
     all_->by_id[id_] = this;
@@ -120,8 +121,11 @@ class SharedStream final : public http::StreamSource {
   [[nodiscard]] const Token& opener() const { return *opener_; }
   const std::shared_ptr<runtime::Bell>& bell() {
     if (bell_) return bell_;
-    const runtime::Bell::Budget budget{all_->watches, SharedStreams::watches_max,
-                                       SharedStreams::watches_per_stream_max};
+    runtime::Bell::Budget budget{all_->watches, SharedStreams::watches_max,
+                                 SharedStreams::watches_per_stream_max};
+    if (traffic_ != nullptr) {
+      budget.count = [traffic = traffic_, token = opener_] { return traffic->open_watch(*token); };
+    }
     return bell_ = std::make_shared<runtime::Bell>(budget, [woken = woken_] { woken->wake(); });
   }
   void remove(std::uint64_t key) {
@@ -265,6 +269,7 @@ class SharedStream final : public http::StreamSource {
   std::shared_ptr<SharedStreams> all_;
   SharedToken opener_;
   SignIn* sign_in_;
+  TokenTraffic* traffic_;
   std::set<SharedToken> tokens_;  // that have added watches
   std::string id_ = random_word() + random_word();
   std::map<std::uint64_t, std::shared_ptr<WatchTicket>> watches_;

@@ -14,7 +14,9 @@ void Bell::arm(AgreementLoop& loop, const registry::MemberName& hold) {
       loop.board().positions.subscribe(hold.group, hold.id, [weak = weak_from_this(), &loop, hold] {
         if (const auto bell = weak.lock()) bell->on_change(loop, hold);
       });
-  armed_.emplace(hold, Armed{{hold, loop.readable_registry()}, std::move(changes)});
+  armed_.emplace(hold, Armed{{hold, loop.readable_registry()},
+                             std::move(changes),
+                             budget_.count ? budget_.count() : nullptr});
   ++*budget_.used;
 }
 

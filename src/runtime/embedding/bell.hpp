@@ -31,6 +31,8 @@ class Bell : public std::enable_shared_from_this<Bell> {
     std::shared_ptr<std::atomic<std::size_t>> used;
     std::size_t total_max = 0;
     std::size_t own_max = 0;
+    /// If set, the bell keeps its result for as long as it follows one hold.
+    std::function<std::shared_ptr<void>()> count = {};
   };
 
   /// `wake` is called when take() has ids again.
@@ -51,6 +53,7 @@ class Bell : public std::enable_shared_from_this<Bell> {
   struct Armed {
     election::ToldPosition told;
     Subscription changes;
+    std::shared_ptr<void> counted;
   };
 
   void on_change(const AgreementLoop& loop, const registry::MemberName& hold);
