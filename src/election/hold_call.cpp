@@ -71,8 +71,10 @@ std::expected<HoldCall, Error> HoldCall::of(HoldRequest request) {
                                       "group and id, or none in the first call");
   }
   // Without shards, to release the one grant is to leave.
-  if (ticket->token != 0 &&
-      std::ranges::count(request.released, ticket->token, &HeldShard::token)) {
+  const auto is_its_grant = [&ticket](const HeldShard& one) {
+    return one.shard == 0 && one.token == ticket->token;
+  };
+  if (ticket->token != 0 && std::ranges::any_of(request.released, is_its_grant)) {
     request.is_end = true;
   }
   return HoldCall(std::move(request), *ticket);
@@ -129,7 +131,10 @@ HoldCall::Step HoldCall::find_entry(const registry::Registry* copy) {
 /// The join of a worker or of a drained entry is refused if it is a repeat.
 HoldCall::Step HoldCall::after_join(const Answer& answer, const registry::Registry* copy) {
   if (!answer && answer.error().code != ErrorCode::name_in_use) {
-    return std::unexpected(answer.error());
+    Error error = answer.error();
+    const bool is_in_member = !error.field.empty() && error.field != "group" && error.field != "id";
+    if (is_in_member) error.field.insert(0, "member.");
+    return std::unexpected(std::move(error));
   }
   if (!answer || answer->incarnation == 0) return find_entry(copy);
   ticket_.incarnation = ticket_.view = answer->incarnation;
@@ -205,8 +210,8 @@ HoldCall::Step HoldCall::after_refusal(const registry::Registry* copy) {
     return ending(HoldEnd::Reason::lost,
                   " must join " + group + " again, because the cluster was recovered or restored");
   }
-  return ending(HoldEnd::Reason::lost,
-                " did not renew its lease in time, or was removed from " + group);
+  return ending(HoldEnd::Reason::lost, " has no lease in " + group +
+                                           " any more; if it was lost, the agents' logs say why");
 }
 
 Call HoldCall::call(Action action) {

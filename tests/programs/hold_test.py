@@ -257,7 +257,8 @@ class HoldTest(unittest.TestCase):
         mistakes = [
             (400, "group", {"group": "orders 42"}), (400, "group", {"group": "auto"}),
             (400, "group", {"group": "cluster"}), (400, "group", {"group": "rollcall.drains"}),
-            (400, "id", {"id": ""}), (400, "id", {"id": held.id}),
+            (400, "id", {"id": ""}),
+            (400, "member.address", {"member": {"address": "a" * 257}}),
             (400, "ticket", {"ticket": held.call["ticket"]}), (400, "ticket", {"ticket": 7}),
             (400, "ticket", {"released": [{"shard": 0, "token": 1}]}),
             (400, "released[0].token", {"released": [{"shard": 0}]}),
@@ -270,8 +271,8 @@ class HoldTest(unittest.TestCase):
             (400, "lapsed", {"lapsed": True}),
             (400, "process", {"process": "4711"}), (400, "incarnation", {"incarnation": 1}),
             (400, "shards", {"shards": [{"shard": 0, "token": 1}]}), (400, "ende", {"ende": True}),
-            (409, "limit", {"member": {"limit": 2}}),
-            (409, "shards", {"group": taken.call["group"], "member": {"shards": 8}})]
+            (409, "member.limit", {"member": {"limit": 2}}),
+            (409, "member.shards", {"group": taken.call["group"], "member": {"shards": 8}})]
         read = {"action": "read", "group": self.group, "id": held.id}
 
         first, *wrong, last = send(self.here, [

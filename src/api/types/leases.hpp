@@ -73,7 +73,8 @@ ROLLCALL_API_FIELD(LeaseCall::group, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::id, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::incarnation,
                    .help = "Required for all but a read, a join and a hold.");
-ROLLCALL_API_FIELD(LeaseCall::shards, .help = "What a hand_over releases.");
+ROLLCALL_API_FIELD(LeaseCall::shards, .help = "What a hand_over releases.",
+                   .allowed = "a list for a hand_over; the number of shards belongs in 'member'");
 ROLLCALL_API_FIELD(
     LeaseCall::lapsed,
     .help = "The holder had to stop for want of a renewal, which counts as a lost lease.");
