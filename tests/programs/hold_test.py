@@ -284,6 +284,24 @@ class HoldTest(unittest.TestCase):
         self.assertEqual((len(first["grants"]), last["position"]["leads"]), (1, True))
         self.assertEqual(self.here.ids(self.group), [held.id])
 
+    def test_a_hold_has_one_call_open_at_a_time(self):
+        worker = Hold(self.group, shards=4096)
+        worker.ask(self.here)
+
+        _, *repeats = self.here.ask("POST", "/v1/leases", {"calls": [worker.call] * 256})[1][
+            "answers"]
+
+        self.assertEqual({(one["status"], one["error"]["field"]) for one in repeats}, {(503, "id")})
+        self.assertEqual(len(worker.tokens(self.here)), 4096)
+
+    def test_only_the_release_of_its_own_grant_ends_a_lock(self):
+        hold = Hold(self.group)
+        grant, = hold.ask(self.here)["grants"]
+
+        for other in (grant | {"shard": 3}, grant | {"token": 9}):
+            self.assertEqual(hold.ask(self.here, released=[other])["grants"], [grant])
+        self.assertEqual(hold.ask(self.here, released=[grant])["ended"]["reason"], "left")
+
     def test_another_action_takes_no_field_of_a_hold(self):
         call = {"action": "release", "group": self.group, "id": "a7f3", "incarnation": 1}
 

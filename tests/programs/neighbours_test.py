@@ -69,6 +69,15 @@ class Neighbours(unittest.TestCase):
 
         self.assertEqual(sum("position" in answer for answer in answers), 3)
 
+    def test_a_large_worker_that_is_known_has_only_a_few_calls_open(self):
+        self.add_large_worker()
+        call = {"action": "renew", "group": "orders", "id": WORKERS[0], "incarnation": 1}
+        self.machine.ask("POST", "/v1/leases", {"calls": [call]})
+
+        for _ in range(2):
+            answers = self.machine.ask("POST", "/v1/leases", {"calls": [call] * 5})[1]["answers"]
+            self.assertEqual([one.get("status") for one in answers], [None, None, None, 503, 503])
+
     def test_the_watchers_of_a_worker_share_its_position(self):
         self.add_large_worker()
         before, stream = self.peak_megabytes(), self.get("/v1/watches")

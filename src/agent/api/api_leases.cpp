@@ -5,7 +5,6 @@
 #include <bitset>
 #include <memory>
 #include <optional>
-#include <unordered_set>
 #include <utility>
 
 #include <boost/describe/enum_to_string.hpp>
@@ -13,6 +12,7 @@
 #include "agent/api/call.hpp"
 #include "agent/api/hold_calls.hpp"
 #include "agent/api/member_audit.hpp"
+#include "agent/api/open_lease_calls.hpp"
 #include "agent/api/witness_offers.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "base/text.hpp"
@@ -104,15 +104,22 @@ runtime::LeaseCaller caller_of(const Call& call, runtime::WitnessedRequest reque
   return caller;
 }
 
+/// What all requests share.
+struct LeaseRoute {
+  std::shared_ptr<WitnessOffers> offers;
+  FindBell find_bell;
+  std::shared_ptr<OpenLeaseCalls> open_calls = std::make_shared<OpenLeaseCalls>();
+};
+
 /// Gathers the answers to the calls of one request, and sends them when it has all.
 ///
 /// Threads: any, but only one for each place.
 class LeaseReplies {
  public:
-  LeaseReplies(const Call& call, const api::LeaseCalls& given,
-               std::shared_ptr<WitnessOffers> offers)
+  LeaseReplies(const Call& call, const api::LeaseCalls& given, const LeaseRoute& route)
       : responder_(call.responder),
-        offers_(std::move(offers)),
+        offers_(route.offers),
+        claims_(route.open_calls),
         socket_(call.context.witness_socket),
         missing_(given.calls.size() + 1) {
     shown_.answers.resize(given.calls.size());
@@ -122,6 +129,7 @@ class LeaseReplies {
   }
 
   [[nodiscard]] std::uint64_t number() const { return number_; }
+  [[nodiscard]] OpenLeaseCalls::Claims& claims() { return claims_; }
   void note_unknown_bell() { shown_.unknown_bell = true; }
   void put(std::size_t place, api::LeaseAnswer answer) {
     shown_.answers[place] = std::move(answer);
@@ -143,11 +151,14 @@ class LeaseReplies {
         shown_.offer = {offers_->make(number_), socket_};
       }
     }
-    responder_.respond(json_answer(shown_));
+    http::Response response = json_answer(shown_);
+    claims_.release();
+    responder_.respond(std::move(response));
   }
 
   http::Responder responder_;
   std::shared_ptr<WitnessOffers> offers_;
+  OpenLeaseCalls::Claims claims_;
   std::string socket_;
   std::uint64_t number_ = next_lease_request_number();
   std::bitset<api::LeaseCalls::calls_max> wants_witness_;
@@ -160,7 +171,6 @@ struct LeaseWork {
   lease::Batch batch;
   std::vector<std::size_t> batch_places = {};
   std::vector<std::pair<std::size_t, AcceptedHold>> holds = {};
-  std::unordered_set<std::string> hold_names = {};
 };
 
 std::optional<http::Problem> denial_of(const Call& call, const std::string& group) {
@@ -171,18 +181,19 @@ std::optional<http::Problem> denial_of(const Call& call, const std::string& grou
   return problem;
 }
 
-std::optional<http::Problem> add_hold(LeaseWork& work, const Call& call, api::LeaseCall&& given,
-                                      std::size_t place) {
+std::optional<http::Problem> add_hold(LeaseWork& work, OpenLeaseCalls::Claims& claims,
+                                      const Call& call, api::LeaseCall&& given, std::size_t place) {
   if (given.problem) return invalid_value(given.problem->message, given.problem->field);
   if (auto denial = denial_of(call, given.group)) return denial;
-  if (!work.hold_names.insert(given.group + ' ' + given.id).second) {
-    return invalid_value("this request has another call of that hold; allowed: one at a time",
-                         "id");
-  }
   auto hold = accept_hold(std::move(given));
   if (!hold) return failure_problem(hold.error());
   if (hold->call.may_join() && call.request.presence != http::Presence::waiting) {
     return abandoned_join();
+  }
+  if (const auto name = hold->call.name(); !claims.add_hold(name.group, name.id)) {
+    return failure_problem({ErrorCode::overloaded,
+                            "this hold has another call open at this agent; allowed: one at a time",
+                            "id"});
   }
   // All calls are answered together, so the shortest lease decides how long any may take.
   work.batch.timeout = std::min(work.batch.timeout, hold->call.timeout_max());
@@ -190,25 +201,23 @@ std::optional<http::Problem> add_hold(LeaseWork& work, const Call& call, api::Le
   return std::nullopt;
 }
 
-std::optional<http::Problem> add_plain_call(LeaseWork& work, Call& call, api::LeaseCall&& given,
-                                            std::size_t place) {
+std::optional<http::Problem> add_plain_call(LeaseWork& work, OpenLeaseCalls::Claims& claims,
+                                            Call& call, api::LeaseCall&& given, std::size_t place) {
   if (auto denial = denial_of(call, given.group)) return denial;
   check_lease_call(call, given, place);
+  if (!claims.add_plain(given.group, given.id)) {
+    return failure_problem(
+        {ErrorCode::overloaded, "this worker has too many calls open at this agent", "id"});
+  }
   add_to_batch(work.batch, std::move(given));
   work.batch_places.push_back(place);
   return std::nullopt;
 }
 
-void serve(Groups& groups, LeaseWork work, runtime::HoldCaller caller,
-           const std::shared_ptr<LeaseReplies>& replies) {
-  runtime::serve_leases(groups, work.batch, caller.caller,
-                        [replies, places = std::move(work.batch_places)](const auto& answers) {
-                          for (std::size_t i = 0; i < places.size(); ++i) {
-                            replies->put(places[i], shown_answer(answers[i]));
-                          }
-                        });
+void serve_holds(Groups& groups, LeaseWork& work, const runtime::HoldCaller& caller,
+                 const std::shared_ptr<LeaseReplies>& replies) {
   if (work.holds.empty()) return;
-  const auto shared = std::make_shared<const runtime::HoldCaller>(std::move(caller));
+  const auto shared = std::make_shared<const runtime::HoldCaller>(caller);
   for (auto& [its_place, hold] : work.holds) {
     runtime::serve_hold(groups, std::move(hold.call), std::move(hold.process), shared,
                         [replies, place = its_place](election::HoldAnswer answer) {
@@ -219,8 +228,20 @@ void serve(Groups& groups, LeaseWork work, runtime::HoldCaller caller,
   }
 }
 
-void post_leases(const std::shared_ptr<WitnessOffers>& offers, const FindBell& find_bell,
-                 Call& call) {
+void serve_plain_calls(Groups& groups, const std::shared_ptr<const LeaseWork>& work,
+                       const runtime::LeaseCaller& caller,
+                       const std::shared_ptr<LeaseReplies>& replies) {
+  runtime::serve_leases(groups, work->batch, caller, [replies, work](const auto& answers) {
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      const lease::Call& call = work->batch.calls[i];
+      if (answers[i])
+        replies->claims().note_shards(call.group, call.member.id, answers[i]->shards.size());
+      replies->put(work->batch_places[i], shown_answer(answers[i]));
+    }
+  });
+}
+
+void post_leases(const LeaseRoute& route, Call& call) {
   Groups* const groups = call.groups();
   auto given = call.read<api::LeaseCalls>(call.object("calls, witness, bell"));
   if (given.calls.size() > api::LeaseCalls::calls_max) {
@@ -231,22 +252,24 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, const FindBell& f
   LeaseWork work{.batch = {.timeout = call.timeout()}};
   if (call.is_refused) return;
   work.batch.calls.reserve(given.calls.size());
-  const auto replies = std::make_shared<LeaseReplies>(call, given, offers);
+  const auto replies = std::make_shared<LeaseReplies>(call, given, route);
   for (std::size_t place = 0; place < given.calls.size(); ++place) {
     api::LeaseCall& one = given.calls[place];
     // A client sends all its leases together, so one that is denied must not fail the rest.
     const auto problem = one.action == api::LeaseAction::hold
-                             ? add_hold(work, call, std::move(one), place)
-                             : add_plain_call(work, call, std::move(one), place);
+                             ? add_hold(work, replies->claims(), call, std::move(one), place)
+                             : add_plain_call(work, replies->claims(), call, std::move(one), place);
     if (problem) replies->put(place, failed_lease_call(*problem));
   }
   if (call.is_refused) return;
-  const auto bell = given.bell.empty() ? nullptr : find_bell(given.bell, *call.token);
+  const auto bell = given.bell.empty() ? nullptr : route.find_bell(given.bell, *call.token);
   if (!given.bell.empty() && !bell) replies->note_unknown_bell();
   replies->accept();
-  runtime::HoldCaller caller{caller_of(call, {given.witness, replies->number()}),
-                             work.batch.timeout, bell};
-  serve(*groups, std::move(work), std::move(caller), replies);
+  const runtime::HoldCaller caller{caller_of(call, {given.witness, replies->number()}),
+                                   work.batch.timeout, bell};
+  serve_holds(*groups, work, caller, replies);
+  serve_plain_calls(*groups, std::make_shared<const LeaseWork>(std::move(work)), caller.caller,
+                    replies);
 }
 
 void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
@@ -272,7 +295,8 @@ void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
 
 void add_lease_routes(Routes& routes, FindBell find_bell) {
   const auto offers = std::make_shared<WitnessOffers>();
-  routes.add(api::call_leases, std::bind_front(post_leases, offers, std::move(find_bell)),
+  routes.add(api::call_leases,
+             std::bind_front(post_leases, LeaseRoute{offers, std::move(find_bell)}),
              {.right = http::Right::write, .parameters = {"timeout"}});
   routes.add(api::add_witness, std::bind_front(put_witness, offers),
              {.right = http::Right::open, .serves_abstract_socket = true});
