@@ -1,6 +1,10 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""A safe election with nothing but HTTP, as a model for other languages."""
+"""A safe election with nothing but HTTP, as a model for other languages.
+
+The numbers in the comments are those of the five rules in docs/holds.md.
+"""
+import collections
 import http.client
 import json
 import os
@@ -10,38 +14,37 @@ import time
 import uuid
 from typing import Any
 
-TTL, RETRY = 10, 0.25
-MARGIN, TIMEOUT = TTL / 10, min(max(TTL / 4, 0.1), 5)
+AGENTS = collections.deque(os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480").split(","))
+LATEST_STATUSES: collections.deque[int] = collections.deque(maxlen=len(AGENTS))
+TTL, RETRY, STEP = 10, 0.25, 0.5
+TIMEOUT = max(min(TTL, 10) / max(4, 2 * len(AGENTS)), 0.1)
 TOKEN = os.environ.get("ROLLCALL_TOKEN", "")
 if TOKEN.startswith("@"):
     TOKEN = pathlib.Path(TOKEN[1:]).read_text().split()[0]
 
 
-def ask(method: str, path: str, body: str | None = None) -> tuple[int, dict[str, Any]]:
-    """Returns the status 0 if no answer came. The agent gives up first, and says why."""
-    agent = http.client.HTTPConnection(os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480"),
-                                       timeout=TIMEOUT + 0.5)
+def ask(call: dict[str, Any]) -> dict[str, Any]:
+    """Returns the answer. After a failure it returns none, and turns to the next agent (1)."""
+    agent = http.client.HTTPConnection(AGENTS[0], timeout=TIMEOUT * 9 / 8)
     try:
-        agent.request(method, f"{path}{'&' if '?' in path else '?'}timeout={TIMEOUT}s", body,
+        agent.request("POST", f"/v1/leases?timeout={TIMEOUT:.3f}s", json.dumps({"calls": [call]}),
                       {"Authorization": f"Bearer {TOKEN}"} if TOKEN else {})
         response = agent.getresponse()
-        status, answer = response.status, json.load(response)
+        body = json.load(response)
+        answer: dict[str, Any] = body["answers"][0] if response.status == 200 else body
+        status = answer.get("status", response.status)
     except (OSError, ValueError, http.client.HTTPException) as error:
-        status, answer = 0, {"error": str(error)}
+        status, answer = 503, {"error": str(error)}
     finally:
         agent.close()
-    if status not in (200, 404):
-        print(f"{method} failed: {answer}", file=sys.stderr)
-    return status, answer
-
-
-def insist(method: str, path: str, body: str | None = None) -> tuple[int, dict[str, Any]]:
-    """Repeats a request until an agent has decided it."""
-    while True:
-        status, answer = ask(method, path, body)
-        if 0 < status < 500:
-            return status, answer
-        time.sleep(RETRY)
+    LATEST_STATUSES.append(status)
+    if status == 200:
+        return answer
+    print(f"the call has failed at {AGENTS[0]}: {answer['error']}", file=sys.stderr)
+    if sum(400 <= one < 500 for one in LATEST_STATUSES) == len(AGENTS):
+        sys.exit("all agents refuse it")
+    AGENTS.rotate(-1)
+    return {}
 
 
 def now() -> float:
@@ -54,35 +57,28 @@ def this_process() -> str:
     return f"{boot}:{os.stat('/proc/self/ns/pid').st_ino}:{os.getpid()}:{start}"
 
 
-def hold(member: str, incarnation: int) -> None:
-    """Renews the lease until it has ended, and works while it leads."""
-    token, until, began = 0, 0.0, now()
+def hold() -> None:
+    """Waits for its turn, and works until the hold is over."""
+    call = {"action": "hold", "group": "scheduler", "id": str(uuid.uuid4()),
+            "member": {"ttl": f"{TTL}s"}, "process": this_process()}
+    token, deadline = 0, 0.0
     while True:
-        query = f"?incarnation={incarnation}&process={this_process()}" if incarnation else ""
         sent = now()
-        status, answer = ask("POST", f"{member}/heartbeat{query}")
-        incarnation = incarnation or answer.get("incarnation", 0)
-        if status == 404 or (not incarnation and now() > began + TTL):
+        answer = ask(call)
+        has_expired = token != 0 and now() >= deadline
+        if has_expired or "ended" in answer:  # no later answer revives it (3)
             break
-        if status == 200 and answer.get("leads"):
-            token, until = token or answer["view"], sent + TTL - MARGIN
-        if now() < until:  # read the clock before each step, because a timer fires late
+        if answer:
+            call["ticket"], deadline = answer["ticket"], sent + answer["valid_ms"] / 1000
+            token = answer["grants"][0]["token"] if answer["grants"] else 0
+        if token and now() < deadline:  # the clock decides, before each step (2)
             print("working with token", token, flush=True)
-        time.sleep(0.5 if status == 200 else RETRY)
-    # The work has stopped. Saying so ends a drain early.
-    insist("DELETE", f"{member}?incarnation={incarnation}" if incarnation else member)
-
-
-def main() -> None:
-    terms = json.dumps({"ttl": f"{TTL}s", "meta": {"auto": "off"}})
-    while True:
-        member = f"/v1/groups/scheduler/members/{uuid.uuid4()}"
-        status, joined = insist("PUT", member, terms)
-        if status == 200:
-            # A repeated join does not tell the incarnation, but the next heartbeat does.
-            hold(member, joined.get("incarnation", 0))
-        time.sleep(1)
+        time.sleep(min(STEP, answer["again_ms"] / 1000) if answer else RETRY)
+    print("the lease has expired" if has_expired else answer["ended"]["message"], file=sys.stderr)
+    while not ask(call | {"end": True, "lapsed": has_expired}):  # the work has stopped (5)
+        time.sleep(RETRY)
 
 
 if __name__ == "__main__":
-    main()
+    while True:
+        hold()

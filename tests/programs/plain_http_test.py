@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Elections with nothing but HTTP, as the manual teaches them."""
+"""Elections with nothing but HTTP: by separate requests, and as the manual's example does."""
 import contextlib
 import http.client
 import importlib.util
@@ -154,63 +154,81 @@ class Example(ClusterTest):
     def test_it_leads_after_a_lost_answer_and_takes_in_no_stranger(self):
         proxy = self.enterContext(Proxy(self.here.http))
         proxy.lost = b'"ttl"'
+        eventually(lambda: not self.here.ids("scheduler"))
+        view = self.here.ask("GET", "/v1/groups/scheduler")[1].get("view", 0)
         program = self.rig.run(sys.executable, EXAMPLE, ROLLCALL_HTTP=proxy.http,
                                ROLLCALL_TOKEN=self.rig.token)
         self.addCleanup(program.end)
 
         # A later view would mean that it has waited behind its own first join.
-        self.assertEqual(program.token(), 1)
+        self.assertEqual(program.token(), view + 1)
         self.assertIsNone(proxy.lost)
         stranger = self.here.ask("PUT", "/v1/groups/auto/members/w3", {"address": "10.0.0.7:80"})
         self.assertEqual(stranger[1]["group"], "default")
 
+    def test_it_gives_up_only_when_all_agents_refuse(self):
+        proxy = self.enterContext(Proxy(self.here.http))
+        proxy.refused, proxy.refusal_body = {b"/v1/leases": 401}, b'{"error":"token-unknown"}'
+        agents = f"{proxy.http},{self.here.http}"
+        refused, admitted = (
+            self.rig.run(sys.executable, EXAMPLE, ROLLCALL_HTTP=agents, ROLLCALL_TOKEN=token)
+            for token in ("of-another-cluster", self.rig.token))
+        self.addCleanup(admitted.end)
+
+        self.assertEqual(refused.wait(), 1)
+        self.assertIn("all agents refuse it", refused.said())
+        self.assertGreater(admitted.token(), 0)
+
 
 class ExampleInVirtualTime(unittest.TestCase):
-    LEADS = 200, {"incarnation": 7, "view": 9, "leads": True}
-    BEHIND = 200, {"view": 0, "leads": False}
-    DOWN, DONE, ENDED = (503, {}), (200, {}), (404, {})
+    WAITS = {"ticket": "waits", "valid_ms": 9350, "again_ms": 2500, "grants": []}
+    LEADS = WAITS | {"ticket": "leads", "grants": [{"shard": 0, "token": 9}]}
+    FAILED, ENDED = {}, {"ended": {"reason": "lost", "message": "it was removed"}}
 
     def hold(self, *script):
-        """Each step is how many seconds a request takes, and its answer.
+        """Each step is how many seconds a call takes, and its answer.
 
-        Returns the requests, and the numbers of those after which the example worked.
+        Returns the calls, and the numbers of those after which the example worked.
         """
         spec = importlib.util.spec_from_file_location("plain_http", EXAMPLE)
         example = importlib.util.module_from_spec(spec)
         spec.loader.exec_module(example)
-        steps, requests, clock, out = iter(script), [], [100.0], io.StringIO()
+        steps, calls, clock, out = iter(script), [], [100.0], io.StringIO()
 
-        def ask(method, path, *_):
+        def ask(call):
             seconds, answer = next(steps)
-            requests.append(f"{method} {path}")
-            print("request")
+            calls.append(dict(call))
+            print("call")
             clock[0] += seconds
             return answer
 
         example.ask, example.now = ask, lambda: clock[0]
-        with mock.patch("time.sleep"), contextlib.redirect_stdout(out):
-            example.hold("/m", 0)
+        with (mock.patch("time.sleep"), contextlib.redirect_stdout(out),
+              contextlib.redirect_stderr(io.StringIO())):
+            example.hold()
         self.assertEqual(list(steps), [])
-        after = out.getvalue().split("request\n")[1:]
-        return requests, [number for number, text in enumerate(after) if "token 9" in text]
+        after = out.getvalue().split("call\n")[1:]
+        return calls, [number for number, text in enumerate(after) if "token 9" in text]
 
-    def test_it_does_not_work_after_a_pause_beyond_its_lease(self):
-        _, worked = self.hold((0, self.LEADS), (4, self.DOWN), (60, self.DOWN), (0, self.ENDED),
-                              (0, self.ENDED))
+    def test_no_answer_revives_it_after_a_pause_beyond_its_lease(self):
+        calls, worked = self.hold((0, self.LEADS), (4, self.FAILED), (6, self.LEADS),
+                                  (0, self.ENDED))
         self.assertEqual(worked, [0, 1])
+        self.assertEqual((calls[-1]["end"], calls[-1]["lapsed"]), (True, True))
 
-    def test_a_slow_answer_counts_from_its_request(self):
-        _, worked = self.hold((8, self.LEADS), (1.5, self.BEHIND), (9.5, self.LEADS),
-                              (0, self.ENDED), (0, self.DONE))
+    def test_a_slow_answer_counts_from_its_call(self):
+        _, worked = self.hold((8, self.LEADS), (1.5, self.FAILED), (0, self.ENDED))
         self.assertEqual(worked, [0])
 
-    def test_it_leaves_if_an_older_agent_never_tells_its_incarnation(self):
-        requests, _ = self.hold((6, self.DONE), (6, self.DONE), (0, self.DONE))
-        self.assertEqual(requests[-1], "DELETE /m")
+    def test_it_keeps_its_place_in_line_during_an_outage(self):
+        _, worked = self.hold((0, self.WAITS), (60, self.FAILED), (0, self.LEADS), (0, self.ENDED),
+                              (0, self.ENDED))
+        self.assertEqual(worked, [2])
 
-    def test_it_names_its_incarnation_once_it_knows_it_and_repeats_the_release(self):
-        requests, _ = self.hold((0, self.DONE), (0, self.LEADS), (0, self.ENDED), (0, self.DOWN),
-                                (0, self.ENDED))
-        self.assertEqual([("incarnation=7" in one, one.split()[0]) for one in requests],
-                         [(False, "POST"), (False, "POST"), (True, "POST"), (True, "DELETE"),
-                          (True, "DELETE")])
+    def test_it_keeps_its_id_sends_back_its_ticket_and_repeats_the_end(self):
+        calls, _ = self.hold((0, self.FAILED), (0, self.WAITS), (0, self.LEADS), (0, self.ENDED),
+                             (0, self.FAILED), (0, self.ENDED))
+        self.assertEqual(len({one["id"] for one in calls}), 1)
+        self.assertEqual([(one.get("ticket"), "end" in one) for one in calls],
+                         [(None, False), (None, False), ("waits", False), ("leads", False),
+                          ("leads", True), ("leads", True)])
