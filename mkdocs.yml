@@ -56,6 +56,7 @@ nav:
       - The command line: cli.md
       - Configuration: configuration.md
       - The HTTP API: http.md
+      - Elections, locks and shards over HTTP: holds.md
       - Groups in etcd: registry-etcd.md
       - About rollcall: README.md
   - Reference:

@@ -68,9 +68,10 @@ INSTANTIATE_TEST_SUITE_P(Pages, ManualTest,
                          testing::Values("docs/concepts.md", "docs/operations.md",
                                          "docs/troubleshooting.md", "docs/coming-from.md",
                                          "docs/services.md", "docs/cli.md", "docs/configuration.md",
-                                         "docs/http.md", "docs/metrics.md", "docs/registry-etcd.md",
-                                         "docs/dashboard.md", "docs/rollout.md", "docs/logs.md",
-                                         "docs/guarantees.md", "docs/networks.md", "SECURITY.md"),
+                                         "docs/http.md", "docs/holds.md", "docs/metrics.md",
+                                         "docs/registry-etcd.md", "docs/dashboard.md",
+                                         "docs/rollout.md", "docs/logs.md", "docs/guarantees.md",
+                                         "docs/networks.md", "SECURITY.md"),
                          page_name);
 
 }  // namespace
