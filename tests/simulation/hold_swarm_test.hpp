@@ -129,13 +129,7 @@ class HoldSwarm {
   }
   void fail_agent() { fail(prng_.below(world().size())); }
   void fail_leader() { fail(world().leader().value_or(0)); }
-  void fail(std::size_t agent) {
-    if (!world().is_running(agent) || world().is_paused(agent)) return;
-    const std::size_t kind = prng_.below(3);
-    if (kind == 0) world().crash(agent);
-    if (kind == 1) world().pause(agent);
-    if (kind == 2) world().partition({agent});
-  }
+  void fail(std::size_t agent) { script_.crash_pause_or_isolate(agent, prng_); }
   /// The member without a vote reaches only the leader, which renews its leases. Clients often
   /// change their agent meanwhile.
   void fall_behind() {

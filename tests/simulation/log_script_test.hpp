@@ -61,6 +61,14 @@ class LogScript {
     world.leave(member, departure);
     soon([&] { return !world.is_running(member); });
   }
+  /// Does nothing to a member that is down or paused.
+  void crash_pause_or_isolate(std::size_t member, Prng& prng) {
+    if (!world.is_running(member) || world.is_paused(member)) return;
+    const std::size_t kind = prng.below(3);
+    if (kind == 0) world.crash(member);
+    if (kind == 1) world.pause(member);
+    if (kind == 2) world.partition({member});
+  }
 
   [[nodiscard]] consensus::LogStatus status(std::size_t member) const {
     return world.log(member) == nullptr ? consensus::LogStatus() : world.log(member)->status();

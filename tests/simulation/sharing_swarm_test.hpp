@@ -108,13 +108,7 @@ class SharingSwarm {
   }
   void fail_agent() { fail(prng_.below(ShardPool::voter_count)); }
   void fail_leader() { fail(world().leader().value_or(0)); }
-  void fail(std::size_t agent) {
-    if (!world().is_running(agent) || world().is_paused(agent)) return;
-    const std::size_t kind = prng_.below(3);
-    if (kind == 0) world().crash(agent);
-    if (kind == 1) world().pause(agent);
-    if (kind == 2) world().partition({agent});
-  }
+  void fail(std::size_t agent) { pool_.script.crash_pause_or_isolate(agent, prng_); }
   /// A holder of a semaphore that is removed may still work, as the manual says.
   void remove() {
     Program& one = any_program();
