@@ -234,8 +234,8 @@ void serve_plain_calls(Groups& groups, const std::shared_ptr<const LeaseWork>& w
   runtime::serve_leases(groups, work->batch, caller, [replies, work](const auto& answers) {
     for (std::size_t i = 0; i < answers.size(); ++i) {
       const lease::Call& call = work->batch.calls[i];
-      if (answers[i])
-        replies->claims().note_shards(call.group, call.member.id, answers[i]->shards.size());
+      const std::size_t shards = answers[i] ? answers[i]->shards.size() : 0;
+      replies->claims().note_shards(call.group, call.member.id, shards);
       replies->put(work->batch_places[i], shown_answer(answers[i]));
     }
   });

@@ -27,6 +27,8 @@ TEST(RouteWork, ABatchIsAsUrgentAsItsLeastUrgentCall) {
 TEST(RouteWork, AHoldIsAWriteOnlyWhileItMayJoin) {
   using enum http::Work;
   const std::string renewal_of_another = R"({"action":"hold","group":"end","ticket":"t1-3"})";
+  const std::string before = R"({"calls":[)" + renewal_of_another + ",{";
+  const std::string after = R"(,"action":"hold"},)" + renewal_of_another + "]}";
   for (const auto& [fields, work] : {
            std::pair(R"("ticket":"t1-7")", renewal),
            {R"("released": [ ], "end": false, "ticket" : "t1-7")", renewal},
@@ -39,8 +41,7 @@ TEST(RouteWork, AHoldIsAWriteOnlyWhileItMayJoin) {
            {R"("ticket":"")", write},
            {R"("ticket":null)", write},
        }) {
-    const std::string body = R"({"calls":[)" + renewal_of_another + ",{" + fields +
-                             R"(,"action":"hold"},)" + renewal_of_another + "]}";
+    const std::string body = std::string(before).append(fields).append(after);
     EXPECT_EQ(work_of({.method = "POST", .raw_path = "/v1/leases", .body = body}), work) << fields;
     for (std::size_t size = 0; size < body.size(); ++size) {
       const http::Work cut =
