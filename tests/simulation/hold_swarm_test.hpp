@@ -26,6 +26,12 @@ class HoldSwarm {
         breach_(breach),
         script_({.seed = seed, .voter_replace_after = 1h, .drift_ppm_max = 10'000}) {}
 
+  /// That is then the only fault, and shards change hands often.
+  HoldSwarm& with_agent_behind() {
+    is_agent_behind_ = true;
+    return *this;
+  }
+
   /// Returns what went wrong, or nothing.
   std::string run() {
     while (world().size() < 3) script_.start({.begins_alone = world().size() == 0});
@@ -81,7 +87,7 @@ class HoldSwarm {
                                                 .seed = prng_.next(),
                                                 .turn_time_max = 4 * ttl_,
                                                 .stopping_time_max = stopping_time_max_,
-                                                .return_chance = 0.002,
+                                                .return_chance = is_agent_behind_ ? 0.03 : 0.002,
                                                 .breach = breach_});
   }
   Program& any_program() {
@@ -95,6 +101,7 @@ class HoldSwarm {
 
   std::vector<Fault> draw_faults() {
     using Self = HoldSwarm;
+    if (is_agent_behind_) return {&Self::fall_behind};
     std::vector<Fault> faults = {&Self::kill,        &Self::pause,         &Self::give_up,
                                  &Self::break_bells, &Self::lose_messages, &Self::fail_agent,
                                  &Self::fail_leader, &Self::slow_disks,    &Self::drain,
@@ -236,6 +243,7 @@ class HoldSwarm {
 
   Prng prng_;
   ThinHold::Breach breach_;
+  bool is_agent_behind_ = false;
   Duration ttl_ = prng_.chance(0.6) ? 1s : 3s;
   Duration stopping_time_max_ = prng_.chance(0.7) ? ttl_ / 10 : 2 * ttl_;
   std::vector<ThinProgram::Wish> wishes_ = {
@@ -255,6 +263,10 @@ class HoldSwarm {
 
 inline std::string run_hold_swarm(std::uint64_t seed) {
   return HoldSwarm(seed).run();
+}
+
+inline std::string hold_at_agent_behind(std::uint64_t seed) {
+  return HoldSwarm(seed).with_agent_behind().run();
 }
 
 /// No write is ever answered within the timeout of a hold.

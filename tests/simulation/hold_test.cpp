@@ -21,6 +21,14 @@ TEST_P(Holds, GoOnBesideTheLibraryWhileAMajorityIsHealthy) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Holds, testing::ValuesIn(seeds(30)), seed_name);
 
+class HoldsAtAnAgentBehind : public Holds {};
+
+TEST_P(HoldsAtAnAgentBehind, NeverGoBack) {
+  EXPECT_EQ(hold_at_agent_behind(GetParam()), "");
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, HoldsAtAnAgentBehind, testing::ValuesIn(seeds(10)), seed_name);
+
 class HoldsBesideGreed : public Holds {};
 
 TEST_P(HoldsBesideGreed, GoOnDespiteALastingFault) {

@@ -44,7 +44,7 @@ TEST(BadHolds, AreObjectedTo) {
   using enum election::HoldMutant;
   static_assert(mutant_count<election::HoldMutant> == 5);
   expect_objection(ignores_refusal, run_hold_swarm);
-  expect_objection(shows_old_view, run_hold_swarm, "an answer takes a grant back");
+  expect_objection(shows_old_view, hold_at_agent_behind, "an answer takes a grant back");
   expect_objection(picks_token_again, run_hold_swarm, "an answer takes a grant back");
   expect_objection(always_joins, hold_on_slow_disks, "nobody works");
   expect_objection(confirms_failed_end, run_hold_swarm, "an end is confirmed too early");
