@@ -51,8 +51,8 @@ std::expected<HoldCall, Error> HoldCall::of(HoldRequest request) {
     return invalid_hold("lapsed", "a hold that has expired is over; allowed only beside 'end'");
   }
   if (request.ticket.empty()) {
-    if (!request.released.empty() && !request.is_end) {
-      return invalid_hold("ticket", "send the ticket of the latest answer with what you release");
+    if ((request.wants_drain || !request.released.empty()) && !request.is_end) {
+      return invalid_hold("ticket", "'released' and 'drain' need the ticket of the latest answer");
     }
     GroupMemberSpec& member = request.member;
     if (member.ttl == Duration::zero()) member.ttl = default_ttl;
@@ -178,7 +178,11 @@ HoldCall::Step HoldCall::tell_place(const registry::Registry& copy, const regist
 }
 
 HoldCall::Step HoldCall::tell_shards(const registry::Registry& copy) {
-  std::vector<HeldShard> grants = position_in(copy, name()).shards;
+  Position position = position_in(copy, name());
+  // The drain comes first, or a released shard might come back.
+  const bool must_drain = request_.wants_drain && !position.is_draining;
+  if (must_drain && !has_drained_) return call(Action::drain);
+  std::vector<HeldShard> grants = std::move(position.shards);
   std::erase_if(request_.released, [&grants](const HeldShard& released) {
     const auto grant = std::ranges::lower_bound(grants, released.shard, {}, &HeldShard::shard);
     return grant == grants.end() || grant->shard != released.shard ||
@@ -186,7 +190,8 @@ HoldCall::Step HoldCall::tell_shards(const registry::Registry& copy) {
   });
   if (!request_.released.empty() && !has_handed_over_) return call(Action::hand_over);
   Holding answer = holding(std::move(grants));
-  if (!request_.released.empty()) answer.again_after = LeaseTerms{ticket_.ttl}.retry_interval();
+  const bool has_failed = must_drain || !request_.released.empty();
+  if (has_failed) answer.again_after = LeaseTerms{ticket_.ttl}.retry_interval();
   return answer;
 }
 
@@ -218,6 +223,7 @@ Call HoldCall::call(Action action) {
   action_ = action;
   has_joined_ = has_joined_ || action == Action::join;
   has_read_ = has_read_ || action == Action::read;
+  has_drained_ = has_drained_ || action == Action::drain;
   has_handed_over_ = has_handed_over_ || action == Action::hand_over;
   Call next{.request = {.action = action, .incarnation = ticket_.incarnation},
             .group = request_.group,

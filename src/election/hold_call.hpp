@@ -36,7 +36,7 @@ class HoldCall {
   /// Only then does start() look at the copy.
   [[nodiscard]] bool may_join() const { return ticket_.incarnation == 0 && !request_.is_end; }
   [[nodiscard]] bool gives_up_something() const {
-    return request_.is_end || !request_.released.empty();
+    return request_.is_end || request_.wants_drain || !request_.released.empty();
   }
   /// For all steps together. It leaves the client the time to try another agent.
   [[nodiscard]] Duration timeout_max() const;
@@ -69,6 +69,7 @@ class HoldCall {
   Action action_ = Action::read;  // of the open Call
   bool has_joined_ = false;
   bool has_read_ = false;
+  bool has_drained_ = false;
   bool has_handed_over_ = false;
   bool is_refused_ = false;
   bool is_watched_ = false;

@@ -116,6 +116,23 @@ TEST_F(HoldCallTest, KeepsTheLeaseAndAsksAgainSoonIfAReleaseFails) {
   EXPECT_EQ(answer.again_after, 250ms);
 }
 
+TEST_F(HoldCallTest, DrainsAWorkerOnceAndBeforeItsRelease) {
+  join(10s, {.shards = 2, .hand_over_time = 30s});
+  const auto call_that_drains = [this] {
+    HoldCall call =
+        HoldCall::of({group, {.id = id_}, ticket_text({1, 1, 0, 10s}, group, id_), {{1, 1}}, true})
+            .value();
+    call.start(&copy_);
+    return call;
+  };
+  HoldCall first = call_that_drains();
+  ASSERT_EQ(action_of(first.on_answer(Position(), &copy_)), Action::drain);
+  apply(registry::SetWorker{{group, id_, 1}, registry::WorkerState::draining});
+
+  EXPECT_EQ(action_of(first.on_answer(Position(), &copy_)), Action::hand_over);
+  EXPECT_EQ(action_of(call_that_drains().on_answer(Position(), &copy_)), Action::hand_over);
+}
+
 TEST_F(HoldCallTest, CatchesUpToSayWhyItWasRefusedButEndsInAnyCase) {
   join();
   HoldCall drained = call_with({1, 1, 1, 10s});

@@ -24,6 +24,8 @@ struct HoldRequest {
   std::string ticket = {};
   /// Grants whose work has stopped.
   std::vector<HeldShard> released = {};
+  /// A worker that is about to leave wants to be asked for all its shards, and to get no more.
+  bool wants_drain = false;
   /// All work has stopped, and the client leaves.
   bool is_end = false;
   bool has_lapsed = false;

@@ -195,6 +195,19 @@ class HoldTest(unittest.TestCase):
 
         self.assertEqual(self.here.ids(self.group), [drained.id])
 
+    def test_a_worker_that_is_stopping_gets_no_shard_of_one_that_leaves(self):
+        leaving, stopping, staying = (Hold(self.group, shards=4) for _ in "abc")
+        for worker in (leaving, stopping, staying):
+            worker.ask(self.here)
+
+        stopping.ask(self.here, drain=True)
+        kept, *released = leaving.ask(self.here, drain=True)["grants"]
+        self.assertEqual(leaving.ask(self.here, drain=True, released=released)["grants"], [kept])
+        self.assertTrue(kept["asked"])
+        leaving.ask(self.here, end=True)
+
+        self.assertEqual((stopping.tokens(self.here), len(staying.tokens(self.here))), ([], 4))
+
     def test_an_expired_hold_is_logged_as_a_lost_lease(self):
         hold = Hold(self.group)
         hold.ask(self.here)
@@ -268,7 +281,7 @@ class HoldTest(unittest.TestCase):
             (400, "member.shards", {"member": {"shards": 4097}}),
             (400, "member.check", {"member": {"check": {"type": "tcp"}}}),
             (400, "member.ends_with_member", {"member": {"ends_with_member": True}}),
-            (400, "lapsed", {"lapsed": True}),
+            (400, "lapsed", {"lapsed": True}), (400, "ticket", {"drain": True}),
             (400, "process", {"process": "4711"}), (400, "incarnation", {"incarnation": 1}),
             (400, "shards", {"shards": [{"shard": 0, "token": 1}]}), (400, "ende", {"ende": True}),
             (409, "member.limit", {"member": {"limit": 2}}),

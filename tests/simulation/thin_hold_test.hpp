@@ -50,7 +50,11 @@ class ThinHold {
   }
   /// The lease is renewed until all jobs have returned.
   void leave() {
-    is_leaving_ = true;
+    const bool must_drain = request_.member.shards > 0 && !request_.ticket.empty();
+    if (!std::exchange(is_leaving_, true) && must_drain) {
+      request_.wants_drain = true;
+      due_at_ = {};
+    }
     for (auto& [shard, job] : jobs_) job.must_stop = true;
     if (jobs_.empty() || breach_ == Breach::ends_before_return) end();
   }
@@ -72,7 +76,8 @@ class ThinHold {
   }
   void ring() { due_at_ = {}; }
   [[nodiscard]] Lane lane() const {
-    if (request_.is_end || !request_.released.empty()) return Lane::releases;
+    if (request_.is_end || request_.wants_drain || !request_.released.empty())
+      return Lane::releases;
     return request_.ticket.empty() ? Lane::joins : Lane::renewals;
   }
   /// Rule 1: one call at a time.
@@ -125,10 +130,10 @@ class ThinHold {
       if (job.must_stop && breach_ == Breach::releases_before_return) release({shard, job.token});
     }
     for (const HeldShard& grant : grants_) {
-      if (jobs_.contains(grant.shard) || is_released(grant) || is_leaving_) continue;
+      if (jobs_.contains(grant.shard) || is_released(grant)) continue;
       if (grant.is_asked) {
         release(grant);
-      } else {
+      } else if (!is_leaving_) {
         jobs_[grant.shard] = {grant.token};
       }
     }

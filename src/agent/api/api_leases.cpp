@@ -54,6 +54,7 @@ void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place
   }
   for (const auto& [name, is_given] : {std::pair("ticket", !given.ticket.empty()),
                                        {"released", !given.released.empty()},
+                                       {"drain", given.drain},
                                        {"end", given.end},
                                        {"process", !given.process.empty()}}) {
     if (is_given) call.refuse(invalid_value("only the action hold has this field", field(name)));

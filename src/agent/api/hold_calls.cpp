@@ -37,6 +37,7 @@ std::expected<AcceptedHold, Error> accept_hold(api::LeaseCall given) {
                                 .member = std::move(given.member).value_or(GroupMemberSpec()),
                                 .ticket = std::move(given.ticket),
                                 .released = std::move(given.released),
+                                .wants_drain = given.drain,
                                 .is_end = given.end,
                                 .has_lapsed = given.lapsed,
                                 .wants_witness = given.watch};

@@ -29,7 +29,7 @@ struct LeaseCallOutline {
   void note(std::string_view field, std::string_view value) {
     if (field == "action") action = value;
     if (field == "ticket") has_ticket = value.starts_with('"') && !value.starts_with(R"("")");
-    if (field == "end") gives_up = gives_up || value.starts_with("true");
+    if (field == "end" || field == "drain") gives_up = gives_up || value.starts_with("true");
     if (field == "released") {
       gives_up =
           gives_up || (value.starts_with('[') && after_blanks(value.substr(1)).starts_with('{'));

@@ -36,6 +36,7 @@ TEST(RouteWork, AHoldIsAWriteOnlyWhileItMayJoin) {
             renewal},
            {R"("ticket":"t1-7","released":[ {"shard":3,"token":7}])", release},
            {R"("ticket":"t1-7","end":true)", release},
+           {R"("ticket":"t1-7","drain":true)", release},
            {R"("end": true)", release},
            {R"("member":{"ttl":"10s","meta":{"ticket":"INC-4711"}})", write},
            {R"("ticket":"")", write},

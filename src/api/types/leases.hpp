@@ -58,6 +58,7 @@ struct LeaseCall {
   bool lapsed = false;
   std::string ticket = {};
   std::vector<HeldShard> released = {};
+  bool drain = false;
   bool end = false;
   std::string process = {};
   /// Not a field: the first thing that is wrong in the JSON of a hold.
@@ -65,7 +66,7 @@ struct LeaseCall {
 };
 BOOST_DESCRIBE_STRUCT(LeaseCall, (),
                       (action, group, id, incarnation, member, claim, watch, shards, lapsed, ticket,
-                       released, end, process));
+                       released, drain, end, process));
 template <>
 inline constexpr bool is_sparse<LeaseCall> = true;
 ROLLCALL_API_FIELD(LeaseCall::action, .is_required = true);
@@ -83,6 +84,8 @@ ROLLCALL_API_FIELD(LeaseCall::claim,
 ROLLCALL_API_FIELD(LeaseCall::watch, .help = "End the lease when the witness sees its holder end.");
 ROLLCALL_API_FIELD(LeaseCall::ticket, .help = "For a hold: from its latest answer.");
 ROLLCALL_API_FIELD(LeaseCall::released, .help = "For a hold: the grants whose work has stopped.");
+ROLLCALL_API_FIELD(LeaseCall::drain,
+                   .help = "For a hold: ask it for all its shards, and give it no more.");
 ROLLCALL_API_FIELD(LeaseCall::end, .help = "For a hold: all its work has stopped, and it leaves.");
 ROLLCALL_API_FIELD(LeaseCall::process, .help =
                                            "For a hold: end the lease when this process ends. "
