@@ -45,6 +45,8 @@ class Metrics(TokenCase):
 
     def test_requests_count_by_name_on_both_ports_and_across_a_rotation(self):
         rotated = self.new_team("billing", "write", "--prefix", "billing")
+        # The request that found the new token may have arrived, and counted, while it was unknown.
+        rotated.ask("GET /v1/session")
         before = self.value('token_requests_total{token="billing",api="rollcall"}')
 
         for team in (self.billing, rotated):
