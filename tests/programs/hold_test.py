@@ -13,6 +13,7 @@ import time
 import unittest
 import uuid
 
+from plain_http_test import ClusterTest
 from rig import PATIENCE, PROGRAM, Rig, eventually
 
 #: No lease of these tests runs out.
@@ -72,16 +73,7 @@ class Bell:
         self.agent.close()
 
 
-class HoldTest(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.rig = cls.enterClassContext(Rig())
-        cls.machines = cls.rig.cluster(4)
-        cls.here = cls.machines[1]
-
-    def setUp(self):
-        self.group = self.id().rpartition(".")[2]
-
+class HoldTest(ClusterTest):
     def bell(self):
         return self.enterContext(contextlib.closing(Bell(self.here)))
 
