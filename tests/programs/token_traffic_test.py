@@ -23,15 +23,14 @@ class TokenCase(unittest.TestCase):
         self.machine.start()
         self.machine.client()
 
-    def new_team(self, name, *words):
-        """Returns once the agent knows the token."""
-        team = Team(self.machine, name, *words)
 
-        def is_known():
-            return json.loads(team.ask("GET /v1/session")).get("role")
+class NewTokens(TokenCase):
+    def test_a_new_token_works_at_once_on_both_ports(self):
+        for name in ("search", "reports", "export"):
+            team = Team(self.machine, name, "read")
 
-        eventually(is_known)
-        return team
+            self.assertEqual(json.loads(team.ask("GET /v1/session")).get("role"), "read")
+            team.consul("GET /v1/catalog/services")
 
 
 class Metrics(TokenCase):
@@ -44,10 +43,7 @@ class Metrics(TokenCase):
         eventually(lambda: self.value(series) == value, lambda: self.value(series))
 
     def test_requests_count_by_name_on_both_ports_and_across_a_rotation(self):
-        rotated = self.new_team("billing", "write", "--prefix", "billing")
-        # The request that found the new token may have arrived, and counted, while it was unknown.
-        rotated.ask("GET /v1/session")
-        before = self.value('token_requests_total{token="billing",api="rollcall"}')
+        rotated = Team(self.machine, "billing", "write", "--prefix", "billing")
 
         for team in (self.billing, rotated):
             team.ask("GET /v1/members")
@@ -56,7 +52,7 @@ class Metrics(TokenCase):
         rotated.token = "guessed"
         rotated.consul("GET /v1/catalog/services", status=403)
 
-        self.expect('token_requests_total{token="billing",api="rollcall"}', before + 4)
+        self.expect('token_requests_total{token="billing",api="rollcall"}', 4)
         self.expect('token_requests_total{token="billing",api="consul"}', 2)
         self.expect('token_requests_total{token="(unknown)",api="consul"}', 1)
 
@@ -100,7 +96,7 @@ class Metrics(TokenCase):
 
     @unittest.skipUnless(shutil.which("promtool"), "needs promtool")
     def test_odd_names_leave_the_page_valid(self):
-        self.new_team('a "b" \\ zoë}', "read")
+        Team(self.machine, 'a "b" \\ zoë}', "read").ask("GET /v1/members")
 
         page = self.operator.ask("GET /metrics")
 
@@ -111,7 +107,7 @@ class Metrics(TokenCase):
 class Names(TokenCase):
     def test_a_token_that_is_pasted_into_a_name_is_shown_nowhere(self):
         secret = self.operator.token
-        careless = self.new_team(f"reports {secret}", "write")
+        careless = Team(self.machine, f"reports {secret}", "write")
 
         careless.ask("PUT /v1/groups/export/members/w1", {"ttl": "1h"})
         shown = careless.ask("GET /v1/groups/export")
@@ -144,7 +140,7 @@ class Log(TokenCase):
         self.assertNotIn(self.billing.token, said)
 
     def test_an_added_token_is_named(self):
-        self.new_team("search", "read")
+        Team(self.machine, "search", "read").ask("GET /v1/members")
 
         self.machine.agent.says(r'tokens-changed added="search \(\w{8}\)" tokens=\d+\n')
 

@@ -48,6 +48,8 @@ TokenGate::TokenGate(std::string path, Complain complain, Clock::time_point now,
 
 void TokenGate::look(Clock::time_point now) {
   looked_ = now;
+  pending_tokens_.clear();
+  pending_version_.reset();
   const auto found = version_of(path_);
   if (found && found == version_) return;
   auto tokens = read_token_file(path_);
@@ -67,6 +69,15 @@ void TokenGate::look(Clock::time_point now) {
   } else if (was_there || found) {
     complain_(tokens.error() + "; the previous tokens stay valid");
   }
+}
+
+bool TokenGate::is_newly_added(std::string_view token_hash) {
+  const auto found = version_of(path_);
+  if (!found || found == version_) return false;
+  if (std::exchange(pending_version_, found) != found) {
+    pending_tokens_ = read_token_file(path_).value_or(Tokens());
+  }
+  return pending_tokens_.contains(token_hash);
 }
 
 std::uint64_t TokenGate::generation(Clock::time_point now) {
@@ -92,7 +103,8 @@ bool TokenGate::shows_token(const http::Request& request) {
 }
 
 SharedToken TokenGate::find(std::string_view token_hash, Clock::time_point now) {
-  if (now - looked_ >= look_interval) look(now);
+  const bool is_due = now - looked_ >= look_interval;
+  if (is_due || (!tokens_.contains(token_hash) && is_newly_added(token_hash))) look(now);
   const auto found = tokens_.find(token_hash);
   return found == tokens_.end() ? nullptr : found->second;
 }

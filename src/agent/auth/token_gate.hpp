@@ -19,8 +19,8 @@ namespace rollcall::agent {
 class TokenLog;
 
 /// Admits requests with a token that has the required role. The file is reread soon after it
-/// changes; while it is invalid, the previous tokens stay valid. A file that has just been emptied
-/// counts only at the next look.
+/// changes, and at once for a client that shows one of its new tokens. While it is invalid, the
+/// previous tokens stay valid. A file that has just been emptied counts only at the next look.
 ///
 /// Threads: the HTTP server's only.
 class TokenGate {
@@ -60,6 +60,8 @@ class TokenGate {
   };
 
   void look(Clock::time_point now);
+  /// Whether the file has changed since the last look, and now has this token.
+  bool is_newly_added(std::string_view token_hash);
 
   std::string path_;
   Complain complain_;
@@ -69,6 +71,9 @@ class TokenGate {
   std::unordered_map<std::size_t, Verified> verified_;
   std::uint64_t generation_ = 0;
   std::optional<FileVersion> version_;
+  /// A later version of the file, kept so that a flood of unknown tokens reads it only once.
+  Tokens pending_tokens_;
+  std::optional<FileVersion> pending_version_;
   Clock::time_point looked_{};
   bool has_put_off_ = false;  // the last look has left an empty file for the next one
 };

@@ -83,6 +83,33 @@ TEST_F(TokenGateTest, FollowsTheFileAndKeepsTheTokensWhileItIsWrong) {
   EXPECT_THAT(complaints_.front(), Not(HasSubstr(operator_token.substr(0, 16))));
 }
 
+TEST_F(TokenGateTest, AdmitsANewTokenAtOnce) {
+  TokenGate gate(path(), [](const std::string&) {}, now_);
+  const std::string rotated = seal::new_token();
+  ASSERT_EQ(status(gate, "Bearer " + rotated, Right::write), 401U);
+
+  write(line("write", rotated));
+  EXPECT_EQ(status(gate, "Bearer " + seal::new_token(), Right::write), 401U);
+
+  EXPECT_EQ(status(gate, "Bearer " + rotated, Right::write), 0U);
+  EXPECT_EQ(status(gate, "Bearer " + writer_, Right::write), 401U);
+}
+
+TEST_F(TokenGateTest, TakesNoUnfinishedFileBecauseOfAnUnknownToken) {
+  TokenGate gate(path(), [this](const std::string& text) { complaints_.push_back(text); }, now_);
+
+  for (const std::string& unfinished :
+       {std::string(), line("read", reader_), line("read", reader_) + "wri"}) {
+    write(unfinished);
+    EXPECT_EQ(status(gate, "Bearer " + seal::new_token(), Right::read), 401U);
+    EXPECT_EQ(status(gate, "Bearer " + seal::new_token(), Right::read), 401U);
+    EXPECT_EQ(gate.generation(now_), 1U) << unfinished;
+  }
+
+  EXPECT_EQ(status(gate, "Bearer " + writer_, Right::write), 0U);
+  EXPECT_THAT(complaints_, IsEmpty());
+}
+
 TEST_F(TokenGateTest, KeepsTheTokensWhileTheFileIsRewrittenInPlace) {
   TokenGate gate(path(), [](const std::string&) {}, now_);
 
