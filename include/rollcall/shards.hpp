@@ -68,7 +68,7 @@ class OwnedShard {
   /// A fencing token: higher than that of every earlier owner of this shard.
   [[nodiscard]] std::uint64_t token() const { return token_; }
   /// Ask this before each write. It stays true after the function is asked to stop, so that the
-  /// function can save its work. It counts as progress, and does not wait.
+  /// function can save its work. Once false, it stays so. It counts as progress, and does not wait.
   [[nodiscard]] bool is_held() const;
   /// Sleeps until the function should return, and says whether it should. It counts as progress.
   [[nodiscard]] bool wait_stop(std::chrono::nanoseconds timeout) const;

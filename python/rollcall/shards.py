@@ -215,7 +215,9 @@ class BaseOwnedShard:
                 f"this process does not own shard {self.number} of {self._worker.group} any more")
 
     def _is_held(self) -> bool:
-        return not self._is_over and self._worker.token(self.number) == self.token
+        if not self._is_over and self._worker.token(self.number) != self.token:
+            self._is_over = True  # although the lease may come back with the same token
+        return not self._is_over
 
     def _must_stop(self) -> bool:
         return not self._is_held() or self._stop.is_set()

@@ -53,6 +53,7 @@ std::expected<void, Error> ShardThreads::run(const std::stop_token& stop) {
       }
       const std::lock_guard again(mutex_);
       if (const auto task = tasks_.find(event.shard); task != tasks_.end()) {
+        task->second.is_lost |= event.type == ShardEvent::Type::lost;
         request_stop(task->second);
       }
     }
@@ -132,7 +133,10 @@ bool ShardThreads::is_held(const OwnedShard& shard) {
   std::uint64_t token = 0;
   seat_.use_ledger(
       [&](ShardLedger& ledger, Instant now) { token = ledger.show_token(shard.number(), now); });
-  return token == shard.token();
+  const std::lock_guard lock(mutex_);
+  Task& task = tasks_.at(shard.number());
+  task.is_lost |= token != shard.token();
+  return !task.is_lost;
 }
 
 bool ShardThreads::wait_stop(const OwnedShard& shard, Duration timeout) {

@@ -36,6 +36,8 @@ class ShardThreads {
     std::thread thread;
     std::condition_variable stopping;
     Instant stopped_at = never;
+    /// This is final, although the lease may come back with the same token.
+    bool is_lost = false;
     bool has_ended = false;
   };
 
