@@ -57,6 +57,7 @@ nav:
       - Configuration: configuration.md
       - The HTTP API: http.md
       - Elections, locks and shards over HTTP: holds.md
+      - Testing a client of your own: conformance.md
       - Groups in etcd: registry-etcd.md
       - About rollcall: README.md
   - Reference:

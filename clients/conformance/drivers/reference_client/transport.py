@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""The part of HTTP/1.1 that an agent speaks. Python has no asynchronous HTTP client."""
+import asyncio
+import os
+import ssl
+from collections.abc import AsyncIterator
+
+#: What a connection raises if it breaks, times out, or gets something other than HTTP.
+FAILURES = (OSError, EOFError, ValueError, LookupError, asyncio.LimitOverrunError)
+
+
+class Connection:
+    """Carries one request at a time. Close it after a failure; the next request connects again."""
+
+    def __init__(self, address: str) -> None:
+        self.address = address
+        self._writer: asyncio.StreamWriter | None = None
+
+    async def _connect(self) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+        if self.address.startswith("unix:"):
+            return await asyncio.open_unix_connection(self.address.removeprefix("unix:"))
+        tls = None
+        if self.address.startswith("https://"):
+            tls = ssl.create_default_context(cafile=os.environ.get("ROLLCALL_CA_FILE"))
+        host, _, port = self.address.split("//")[-1].rpartition(":")
+        return await asyncio.open_connection(host, int(port), ssl=tls)
+
+    async def request(self, method: str, target: str, body: bytes = b"") -> int:
+        """Returns the status. Read the body next."""
+        if self._writer is None or self._reader.at_eof():
+            self.close()
+            self._reader: asyncio.StreamReader
+            self._reader, self._writer = await self._connect()
+        token = os.environ.get("ROLLCALL_TOKEN")
+        head = [f"{method} {target} HTTP/1.1", "Host: localhost", f"Content-Length: {len(body)}",
+                *([f"Authorization: Bearer {token}"] if token else [])]
+        self._writer.write("\r\n".join([*head, "", ""]).encode() + body)
+        first, *lines = (await self._reader.readuntil(b"\r\n\r\n")).decode().lower().splitlines()
+        self._headers = dict(line.split(": ", 1) for line in lines if line)
+        return int(first.split()[1])
+
+    async def body(self) -> bytes:
+        return await self._reader.readexactly(int(self._headers["content-length"]))
+
+    async def lines(self) -> AsyncIterator[str]:
+        """The lines of a body that comes in chunks."""
+        rest = b""
+        while size := int(await self._reader.readline(), 16):
+            *lines, rest = (rest + (await self._reader.readexactly(size + 2))[:-2]).split(b"\n")
+            for line in lines:
+                yield line.decode()
+
+    def close(self) -> None:
+        if self._writer is not None:
+            self._writer.transport.abort()
+        self._writer = None

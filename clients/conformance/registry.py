@@ -1,0 +1,46 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""The list of cases."""
+import dataclasses
+from collections.abc import Callable, Coroutine
+from typing import Any
+
+from stage import Stage
+
+Function = Callable[[Stage], Coroutine[Any, Any, None]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Case:
+    name: str
+    function: Function
+    #: The features that a driver needs for it.
+    needs: tuple[str, ...]
+    #: It runs once, with all drivers together.
+    is_shared: bool
+
+
+CASES: dict[str, Case] = {}
+
+
+def _register(needs: tuple[str, ...], topic: str = "",
+              is_shared: bool = False) -> Callable[[Function], Function]:
+    def register(function: Function) -> Function:
+        module = function.__module__.rpartition(".")[2]
+        name = f"{topic or module}/{function.__name__.replace('_', '-')}"
+        CASES[name] = Case(name, function, needs, is_shared)
+        return function
+
+    return register
+
+
+def scripted(*needs: str) -> Callable[[Function], Function]:
+    return _register(("hold", *needs))
+
+
+def offline(*needs: str) -> Callable[[Function], Function]:
+    return _register(needs)
+
+
+def real(*needs: str, is_shared: bool = False) -> Callable[[Function], Function]:
+    return _register(needs, "real", is_shared)
