@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# ctest labels: what a test is (unit, scenario, simulation, fuzz, process, system, packaging), and under
+# ctest labels: what a test is (unit, scenario, simulation, fuzz, process, system, clients, packaging), and under
 # which sanitizers it can find something that the other builds cannot (asan, tsan).
 include(GoogleTest)
 set(ROLLCALL_UNIT_SECONDS_MAX 120)
