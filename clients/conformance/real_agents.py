@@ -56,11 +56,8 @@ class Agent:
                 start_new_session=True)  # Ctrl-C reaches the case, which ends its agents
 
     def signal(self, number: signal.Signals) -> None:
-        assert self._process
-        if self._process.poll() is not None:
-            raise ClusterError(f"agent {self._number} has exited: {self._log()}")
         self._cluster.stage.log(f"agent {self._number} gets {number.name}")
-        self._process.send_signal(number)
+        self._running().send_signal(number)
 
     def kill(self) -> None:
         if self._process:
@@ -88,6 +85,7 @@ class Agent:
         """Repeats the request until it succeeds."""
         end = now() + 2 * TIMEOUT_SECONDS
         while now() < end:
+            self._running()
             with contextlib.suppress(OSError, http.client.HTTPException):
                 status, answer = await asyncio.to_thread(self._ask_once, method, path, body)
                 if status == 200:
@@ -103,6 +101,12 @@ class Agent:
                           {"Authorization": f"Bearer {self._cluster.operator_token}"})
             response = agent.getresponse()
             return response.status, json.load(response)
+
+    def _running(self) -> "subprocess.Popen[bytes]":
+        assert self._process
+        if self._process.poll() is not None:
+            raise ClusterError(f"agent {self._number} has exited: {self._log()}")
+        return self._process
 
     def _log(self) -> str:
         return (self.directory / "log").read_text()[-3000:]

@@ -13,6 +13,7 @@ import os
 import shlex
 import shutil
 import signal
+import subprocess
 import sys
 import time
 import traceback
@@ -111,6 +112,12 @@ def _command(text: str) -> str:
     return text
 
 
+def _is_rollcall(program: str) -> bool:
+    return bool(shutil.which(program)) and subprocess.run(
+        [program, "--version"], stdin=subprocess.DEVNULL, capture_output=True, check=False
+    ).stdout.startswith(b"rollcall ")
+
+
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("drivers", metavar="DRIVER", nargs="*", type=_command,
@@ -150,8 +157,8 @@ def main() -> int:
         return 0
     if not given.drivers:
         parser.error("name a driver, as in 'python3 my_driver.py'")
-    if given.agent and not shutil.which(given.agent):
-        parser.error(f"--agent: {given.agent} is not a program")
+    if given.agent and not _is_rollcall(given.agent):
+        parser.error(f"--agent: {given.agent} is not the program rollcall")
     runs = _plan(chosen, Options(tuple(given.drivers), given.agent, given.faults, given.seed))
     verdicts = []
     drivers: tuple[str, ...] = ()

@@ -31,7 +31,8 @@ class Run(unittest.TestCase):
         for words, said in (([], "name a driver"), (["no-such-driver"], "begin with a program"),
                             (["'"], "quotation"), ([REFERENCE, "--only", "rule6/*"], "--list"),
                             ([REFERENCE, "--jobs", "0"], "from 1"),
-                            ([REFERENCE, "--agent", "/nowhere"], "not a program")):
+                            ([REFERENCE, "--agent", "/nowhere"], "not the program rollcall"),
+                            ([REFERENCE, "--agent", "true"], "not the program rollcall")):
             self.expect(words, 2, said)
 
     def test_a_driver_that_exits_fails_with_its_last_words(self):
