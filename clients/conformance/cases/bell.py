@@ -9,17 +9,11 @@ from misbehaviour import fail_calls, keep_in
 from registry import scripted
 from scripted_agents import Request, ScriptedAgents
 from stage import Stage
-from transcript import Hold
 
-from .steps import renewed
+from .steps import on_the_bell, renewed
 
 #: With this `again_ms`, only the bell can cause a call during a case.
 NEVER_MS = 150_000
-
-
-async def on_the_bell(agents: ScriptedAgents, hold: Hold) -> None:
-    await until(lambda: hold.calls[-1].is_renewed and agents.bell_of(hold.calls[-1]),
-                f"a call of {hold} names a bell that is open at its agent")
 
 
 async def waiter(stage: Stage, count: int = 1) -> ScriptedAgents:
@@ -45,7 +39,6 @@ async def a_ring_during_a_call_causes_another(stage: Stage) -> None:
     job = (await agents.driver()).job("lock", "report")
     hold = await agents.hold(job)
     await on_the_bell(agents, hold)
-    await asyncio.sleep(0.3)
     kept: list[Request] = []
     agents.script(keep_in(kept), times=1)
     agents.ring(hold)

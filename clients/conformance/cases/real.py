@@ -53,10 +53,9 @@ async def a_lock_is_tried_awaited_and_handed_over(stage: Stage) -> None:
     first, second = await cluster.driver(), await cluster.driver()
     holder = first.job("try", "orders/42")
     work = await holder.started()
-    for driver in (first, second):
-        await driver.job("try", "orders/42").done("held")
+    await second.job("try", "orders/42").done("held")
     waiter = second.job("lock", "orders/42")
-    await asyncio.sleep(0.3)
+    await first.job("try", "orders/42").done("held")
     expect(await work.check(), f"{work} has lost its lease")
     work.finish()
     await holder.done("ok")

@@ -10,7 +10,7 @@ from registry import scripted
 from scripted_agents import Request, ScriptedAgents
 from stage import Stage
 
-from .steps import SHORT_MS, left, renewed
+from .steps import SHORT_MS, left, on_the_bell, renewed
 
 
 @scripted()
@@ -64,7 +64,8 @@ async def a_late_answer_revives_nothing(stage: Stage) -> None:
     late: list[Request] = []
     job = driver.job("shards", "clicks", 4, lingers=True)
     work, hold = await job.started(), await agents.hold(job)
-    await asyncio.sleep(0.5)  # a new bell causes a call at once
+    if "bell" in driver.features:  # a new bell causes a call at once
+        await on_the_bell(agents, hold)
     agents.grant(hold, 1)
     agents.script(keep_in(late), times=1)
     await until(lambda: late or work.is_stopping, "the hold is renewed")

@@ -55,3 +55,8 @@ async def renewed(hold: Hold, times: int = 3) -> None:
 
 async def left(hold: Hold) -> None:
     await until(hold.has_left, f"an `end` of {hold} is confirmed")
+
+
+async def on_the_bell(agents: ScriptedAgents, hold: Hold) -> None:
+    await until(lambda: hold.calls[-1].is_renewed and agents.bell_of(hold.calls[-1]),
+                f"a call of {hold} names a bell that is open at its agent")
