@@ -6,6 +6,7 @@ import http.client
 import signal
 import subprocess
 import sys
+import time
 import unittest
 
 from rig import PATIENCE, PROGRAM, Rig, eventually, new_host
@@ -38,6 +39,19 @@ class StaleAgent(unittest.TestCase):
         self.change_leader()
 
         self.assertEqual([group.leader for group in watch.take(PATIENCE / 3)], ["new"])
+
+    def test_a_lookup_says_that_its_agent_is_stale(self):
+        self.assertIsNone(self.follow("/v1/services/web").getheader("X-Rollcall-Stale"))
+
+        for one in self.others:
+            one.agent.send_signal(signal.SIGSTOP)
+
+        def is_marked():
+            answer = self.follow("/v1/services/web")
+            time.sleep(0.2)
+            return answer.status == 200 and answer.getheader("X-Rollcall-Stale") == "true"
+
+        eventually(is_marked)
 
     def test_each_address_of_a_host_name_counts_as_an_agent(self):
         if subprocess.call(["unshare", "--mount", "true"]) != 0:

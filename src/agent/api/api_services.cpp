@@ -13,6 +13,7 @@
 #include "agent/api/command_checks.hpp"
 #include "agent/api/service_lookup.hpp"
 #include "agent/api/service_watch.hpp"
+#include "agent/api/stale_answers.hpp"
 #include "agent/auth/service_access.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
@@ -51,12 +52,13 @@ ServiceFilter service_filter_in(Call& call) {
   return filter;
 }
 
-void get_service(const Directory& directory, Call& call) {
+void get_service(const Directory& directory, const std::shared_ptr<StaleStreams>& stale,
+                 Call& call) {
   const ServiceFilter filter = service_filter_in(call);
   if (call.is_refused) return;
   directory->answer(call.responder,
-                    [name = call.path.front(), filter](const discovery::Catalog& catalog) {
-                      return json_answer(look_up(catalog, name, filter));
+                    [name = call.path.front(), filter, stale](const discovery::Catalog& catalog) {
+                      return marked_if_stale(json_answer(look_up(catalog, name, filter)), *stale);
                     });
 }
 
@@ -158,7 +160,7 @@ void add_service_routes(Routes& routes) {
   const auto directory = std::make_shared<ServiceDirectory>(context.agent, context.knows_services);
   routes.add(api::list_services, std::bind_front(get_services, directory),
              {.parameters = {"format"}});
-  routes.add(api::look_up_service, std::bind_front(get_service, directory),
+  routes.add(api::look_up_service, std::bind_front(get_service, directory, routes.stale_streams()),
              {.parameters = {"tag", "passing", "critical", "near"}, .repeatable = {"tag"}});
   routes.add(
       api::watch_service, std::bind_front(watch_service, directory),

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/api/call.hpp"
+#include "agent/api/stale_answers.hpp"
 #include "agent/auth/service_access.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/random_seed.hpp"
@@ -99,11 +100,16 @@ void expect_open_holder(const OpenHolders& open, Call& call) {
                .field = "holder"});
 }
 
-void put_hold(const OpenHolders& open, Call& call) {
+void put_hold(const OpenHolders& open, const std::shared_ptr<StaleStreams>& stale, Call& call) {
   expect_open_holder(open, call);
   const HoldService hold = read_hold(call, call.path.at(0), call.path.at(1));
   if (call.is_refused) return;
-  call.context.agent.change_services(hold, call.confirm(api::Registered{serving_id(hold.service)}));
+  const http::Response registered =
+      marked_if_stale(json_answer(api::Registered{serving_id(hold.service)}), *stale);
+  call.context.agent.change_services(hold, [registered, token = call.token,
+                                            to = call.responder](const auto& done) {
+    to.respond(done ? registered : failure_response(without_other_ids(done.error(), token->scope)));
+  });
 }
 
 void delete_hold(const OpenHolders& open, Call& call) {
@@ -119,7 +125,8 @@ void add_serving_routes(Routes& routes) {
   const auto open = std::make_shared<OpenHolders::element_type>();
   routes.add(api::open_serving, std::bind_front(post_serving, open),
              {.right = http::Right::write, .streams = true});
-  routes.add(api::hold_service, std::bind_front(put_hold, open), {.right = http::Right::write});
+  routes.add(api::hold_service, std::bind_front(put_hold, open, routes.stale_streams()),
+             {.right = http::Right::write});
   routes.add(api::release_service, std::bind_front(delete_hold, open),
              {.right = http::Right::write});
 }
