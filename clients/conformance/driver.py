@@ -7,6 +7,7 @@ import contextlib
 import dataclasses
 import math
 import os
+import reprlib
 import shlex
 import signal
 from collections.abc import Callable, Coroutine, Sequence
@@ -16,6 +17,7 @@ from expectations import TIMEOUT_SECONDS, Failure, expect, now, until
 
 #: No lease of this length runs out during a case.
 LONG_TTL = 600
+KINDS_WITH_TTL = ("lock", "try", "lead", "shards", "serve")
 
 
 @dataclasses.dataclass(eq=False)
@@ -92,6 +94,8 @@ class Job:
     #: Otherwise its work returns as soon as it is told to stop.
     lingers: bool
     works: list[Work] = dataclasses.field(default_factory=list)
+    #: The words of each `state` event.
+    states: list[list[str]] = dataclasses.field(default_factory=list)
     outcome: str = ""
     message: str = ""
 
@@ -110,6 +114,14 @@ class Job:
         return await until(
             lambda: next((w for w in self.works if (w.shard, w.token) == (shard, token)), None),
             f"the work on shard {shard} with token {token} starts")
+
+    async def shows(self, *words: str) -> None:
+        """Waits until this is the latest state."""
+        wanted = reprlib.repr(list(words))
+        await until(lambda: self.states[-1:] == [list(words)] or self.outcome,
+                    f"the {self.kind} of {self.group} shows {wanted}")
+        expect(self.states[-1:] == [list(words)],
+               f"the {self.kind} has ended without showing {wanted}: {self.outcome} {self.message}")
 
     async def done(self, *outcomes: str) -> None:
         await until(lambda: self.outcome, f"the {self.kind} ends with {' or '.join(outcomes)}")
@@ -137,7 +149,7 @@ class Driver:
         inherited = {name: value for name, value in os.environ.items()
                      if not name.startswith("ROLLCALL_") or name == "ROLLCALL_LIBRARY"}
         self._process = await asyncio.create_subprocess_exec(
-            *wrapper, *shlex.split(command), stdin=pipe, stdout=pipe, stderr=pipe,
+            *wrapper, *shlex.split(command), stdin=pipe, stdout=pipe, stderr=pipe, limit=1 << 20,
             env=inherited | variables, start_new_session=True)
         assert self._process.stdout and self._process.stderr
         self._spawn(self._read_events(self._process.stdout))
@@ -148,7 +160,8 @@ class Driver:
             lingers: bool = False) -> Job:
         job = Job(self, kind, f"job{len(self.jobs) + 1}", group, count, ttl, lingers)
         self.jobs[job.name] = job
-        self.send(kind, job.name, *([] if kind == "close" else [group, round(ttl * 1000), count]))
+        terms = [round(ttl * 1000), count] if kind in KINDS_WITH_TTL else []
+        self.send(kind, job.name, *([group] if group else []), *terms)
         return job
 
     def log(self, line: str) -> None:
@@ -228,6 +241,8 @@ class Driver:
                 work.is_stopping = True
                 if not work.job.lingers:
                     work.finish()
+            case ["state", name, *words]:
+                self.jobs[name].states.append(words)
             case ["done", name, outcome, *message]:
                 job = self.jobs[name]
                 job.outcome, job.message = outcome, " ".join(message)

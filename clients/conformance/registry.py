@@ -23,24 +23,24 @@ class Case:
 CASES: dict[str, Case] = {}
 
 
-def _register(needs: tuple[str, ...], topic: str = "",
-              is_shared: bool = False) -> Callable[[Function], Function]:
-    def register(function: Function) -> Function:
+def register(needs: tuple[str, ...], topic: str = "",
+             is_shared: bool = False) -> Callable[[Function], Function]:
+    def add(function: Function) -> Function:
         module = function.__module__.rpartition(".")[2]
         name = f"{topic or module}/{function.__name__.replace('_', '-')}"
         CASES[name] = Case(name, function, needs, is_shared)
         return function
 
-    return register
+    return add
 
 
 def scripted(*needs: str) -> Callable[[Function], Function]:
-    return _register(("hold", *needs))
+    return register(("hold", *needs))
 
 
 def offline(*needs: str) -> Callable[[Function], Function]:
-    return _register(needs)
+    return register(needs)
 
 
 def real(*needs: str, is_shared: bool = False) -> Callable[[Function], Function]:
-    return _register(needs, "real", is_shared)
+    return register(needs, "real", is_shared)

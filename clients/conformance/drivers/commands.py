@@ -19,8 +19,8 @@ class Job:
     kind: str
     name: str
     group: str
-    ttl: float
-    count: int
+    ttl: float = 0
+    count: int = 0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -83,9 +83,11 @@ class Driver(abc.ABC):
 
     def _on_command(self, command: list[str]) -> None:
         match command:
-            case ["lead" | "lock" | "try" | "shards" as kind, name, group, ttl_ms, count]:
+            case ["lead" | "lock" | "try" | "shards" | "serve" as kind, name, group, ttl_ms, count]:
                 job = Job(kind, name, group, int(ttl_ms) / 1000, int(count))
                 self._start(name, self.run_job(job))
+            case ["lookup" | "watch-service" | "watch-leader" | "watch-shards" as kind, name, what]:
+                self._start(name, self.run_job(Job(kind, name, what)))
             case ["close", name]:
                 self._start(name, self._close(list(self._jobs)))
             case ["cancel", name]:

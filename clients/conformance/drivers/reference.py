@@ -2,13 +2,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver of the reference client."""
 import asyncio
+import functools
 import gc
 import os
 
-from commands import Driver, Job
+from commands import Driver, Job, say
 from reference_client import errors
 from reference_client.client import Client
 from reference_client.clock import Clock, Moment
+from reference_client.discovery import Discovery
 from reference_client.hold import Lease, Terms
 from reference_client.keys import shard_of
 
@@ -30,10 +32,24 @@ class ReferenceDriver(Driver):
         super().__init__()
         self._clock = ShiftedClock()
         self._client = Client(self._clock)
+        self._discovery = Discovery()
         # A child does not inherit the witness's pipe, and only process 1 takes its children along.
         self._wants_witness = os.getpid() == 1
 
     async def run_job(self, job: Job) -> None:
+        report = functools.partial(say, "state", job.name)
+        match job.kind:
+            case "serve":
+                await self._discovery.serve(job.group, job.count, job.ttl, report)
+            case "lookup":
+                report(*await self._discovery.lookup(job.group))
+            case "watch-service" | "watch-leader" | "watch-shards":
+                await self._discovery.watch(job.kind.removeprefix("watch-"), job.group,
+                                            lambda addresses: report(*addresses))
+            case _:
+                await self._hold(job)
+
+    async def _hold(self, job: Job) -> None:
         async def work(lease: Lease) -> None:
             def check() -> str:
                 if not lease.is_held():
@@ -69,7 +85,8 @@ class ReferenceDriver(Driver):
 
 
 async def main() -> None:
-    await ReferenceDriver().serve("hold", "bell", "batches", "clock", "witness", "shard-of", "tls")
+    await ReferenceDriver().serve("hold", "bell", "batches", "clock", "witness", "shard-of", "tls",
+                                  "discovery")
 
 
 if __name__ == "__main__":

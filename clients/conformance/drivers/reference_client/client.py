@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Locks, elections and shards, each made of one hold after another."""
 import asyncio
-import os
 
 from . import errors
 from .clock import Clock
 from .hold import RETRY_SECONDS, Hold, Terms, Work
 from .session import Session
+from .transport import agent_addresses
 
 CLOSE_SECONDS = 5
 
@@ -16,7 +16,7 @@ class Client:
     """Cancel a task to stop its call. The call then waits for its work, and releases."""
 
     def __init__(self, clock: Clock) -> None:
-        self._session = Session(os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480").split(","))
+        self._session = Session(agent_addresses())
         self._clock = clock
         self._ends: set[asyncio.Task[None]] = set()
 

@@ -47,14 +47,14 @@ class _Queued:
     answer: "asyncio.Future[Answer | Failed]"
 
 
-def _failed(agent: str, status: int, message: str) -> Failed:
+def failure_of(agent: str, status: int, message: str) -> Failed:
     kind = REFUSALS.get(status, errors.Invalid) if 400 <= status < 500 else errors.Unavailable
     return Failed(agent, kind(f"the agent at {agent}: {message}"))
 
 
 def _parse(agent: str, answer: Answer) -> Answer | Failed:
     if "error" in answer:
-        failed = _failed(agent, answer["status"], answer["error"]["message"])
+        failed = failure_of(agent, answer["status"], answer["error"]["message"])
         return dataclasses.replace(failed, is_final=answer["status"] in (400, 409))
     if "ended" not in answer and not answer.keys() >= {"ticket", "valid_ms", "again_ms", "grants"}:
         raise ValueError("this is not the answer to a hold")
@@ -132,11 +132,11 @@ class Session:
                 too_old = errors.TooOld(f"the agent at {agent} must be upgraded to 0.4.0 or later")
                 return [Failed(agent, too_old)] * len(batch)
             if status != 200:
-                return [_failed(agent, status, body["error"]["message"])] * len(batch)
+                return [failure_of(agent, status, body["error"]["message"])] * len(batch)
             answers = [_parse(agent, one) for one, _ in zip(body["answers"], batch, strict=True)]
         except (*FAILURES, TypeError) as error:
             connection.close()
-            return [_failed(agent, 503, repr(error))] * len(batch)
+            return [failure_of(agent, 503, repr(error))] * len(batch)
         if body.get("unknown_bell") and bell == self._bell_id:
             self._reopen_bell(BELL_RETRY_SECONDS)
         if "offer" in body and await asyncio.to_thread(witness.accept, body["offer"]):

@@ -10,6 +10,10 @@ from collections.abc import AsyncIterator
 FAILURES = (OSError, EOFError, ValueError, LookupError, asyncio.LimitOverrunError)
 
 
+def agent_addresses() -> list[str]:
+    return os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480").split(",")
+
+
 class Connection:
     """Carries one request at a time. Close it after a failure; the next request connects again."""
 
@@ -34,6 +38,7 @@ class Connection:
             self._reader, self._writer = await self._connect()
         token = os.environ.get("ROLLCALL_TOKEN")
         head = [f"{method} {target} HTTP/1.1", "Host: localhost", f"Content-Length: {len(body)}",
+                "X-Rollcall-Heartbeat: 1s",
                 *([f"Authorization: Bearer {token}"] if token else [])]
         self._writer.write("\r\n".join([*head, "", ""]).encode() + body)
         first, *lines = (await self._reader.readuntil(b"\r\n\r\n")).decode().lower().splitlines()
