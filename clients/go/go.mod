@@ -1,0 +1,3 @@
+module rollcall.example/rollcall
+
+go 1.23
