@@ -1,0 +1,68 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+import { Agent } from './agent.js';
+import { refuse } from './checks.js';
+import type { Credentials } from './credentials.js';
+import { Attempts, type Failure } from './failure.js';
+import { RETRY_MS, sleep } from './time.js';
+
+/** How long a lookup or a registration waits for an agent to come back. */
+const RESTART_MS = 5000;
+
+/** The list of agents. All requests go to the current one, until it fails. */
+export class Agents {
+  readonly first: Agent;
+  readonly count: number;
+  /** Called after each move to another agent. */
+  onMove = (): void => undefined;
+  #current: Agent;
+  readonly #others: Agent[];
+
+  constructor(addresses: readonly string[], credentials: Credentials) {
+    const shared = { credentials, hasReached: false };
+    const names = new Set(addresses.map((address) => address.trim()));
+    this.#others = [...names].map((name) => new Agent(name, shared));
+    this.count = names.size;
+    this.first = this.#current = this.#others.shift() ?? refuse('agents', [], 'one or more');
+  }
+
+  /** Moves on until the current agent is not among those that were tried. */
+  pick(tried: Attempts): Agent {
+    while (tried.has(this.#current.name)) this.leave(this.#current);
+    return this.#current;
+  }
+
+  /** Moves on if this is the current agent, and there is another. */
+  leave(failed: Agent): void {
+    const next = failed === this.#current ? this.#others.shift() : undefined;
+    if (next === undefined) return;
+    this.#others.push(failed);
+    this.#current = next;
+    failed.disconnect();
+    this.onMove();
+  }
+
+  close(): void {
+    for (const agent of [this.#current, ...this.#others]) agent.disconnect();
+  }
+}
+
+/** Makes attempts until one succeeds, all agents refuse, or all have failed for a few seconds. */
+export async function retry<T>(
+  agentCount: number,
+  signal: AbortSignal,
+  attempt: (tried: Attempts) => Promise<T>,
+): Promise<T> {
+  const tried = new Attempts(agentCount);
+  for (const began = performance.now(); ;) {
+    signal.throwIfAborted();
+    try {
+      return await attempt(tried);
+    } catch (failure) {
+      const round = tried.add(failure as Failure);
+      if (round === undefined || signal.aborted) continue;
+      if (round.isRefusal || performance.now() - began > RESTART_MS) throw round.toError();
+      await sleep(RETRY_MS, signal);
+    }
+  }
+}

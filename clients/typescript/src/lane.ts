@@ -1,0 +1,126 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+import type { Agent, Pool } from './agent.js';
+import { REQUEST_BYTES_MAX } from './checks.js';
+import { Failure } from './failure.js';
+import type { Hold } from './hold.js';
+import type { Answer, AnswerOrError, Call } from './hold_state.js';
+import type { Session } from './session.js';
+import { readClock } from './time.js';
+
+const CALLS_MAX = 256;
+
+interface Entry {
+  hold: Hold;
+  call: Call;
+  text: string;
+}
+
+/**
+ * Sends the calls of many holds over one connection. Calls that arrive while a request is open
+ * share the next one.
+ */
+export class Lane {
+  readonly #queue: Hold[] = [];
+  #isRunning = false;
+
+  constructor(
+    private readonly session: Session,
+    private readonly pool: Pool,
+  ) {}
+
+  enqueue(hold: Hold): void {
+    this.#queue.push(hold);
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    setImmediate(() => void this.#run());
+  }
+
+  async #run(): Promise<void> {
+    while (this.#queue[0] && !this.session.signal.aborted) {
+      const agent = this.session.agents.pick(this.#queue[0].state.tried);
+      const sent = readClock();
+      const batch = this.#collect(agent);
+      if (batch.length === 0) continue;
+      const results = await this.#exchange(agent, batch);
+      if (results.some(([, result]) => result instanceof Failure && !result.isFinal)) {
+        this.session.agents.leave(agent);
+      }
+      if (results.some(([, result]) => result instanceof Failure && result.lacksMajority)) {
+        agent.disconnect(this.pool);
+      }
+      for (const [{ hold, call }, result] of results) {
+        if (result instanceof Failure) {
+          hold.onFailure(call, result, sent);
+          continue;
+        }
+        // A lock that is free and soon released needs no bell.
+        const isQuick = call.member && !hold.state.terms.hasShards;
+        if ('grants' in result && !(isQuick && result.grants.length > 0)) this.session.feed.open();
+        hold.onAnswer(call, result, sent);
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  /** Leaves the holds in the queue that do not fit, or that have just failed at this agent. */
+  #collect(agent: Agent): Entry[] {
+    const batch: Entry[] = [];
+    const left: Hold[] = [];
+    let size = 0;
+    for (const hold of this.#queue.splice(0, CALLS_MAX)) {
+      if (size > REQUEST_BYTES_MAX || hold.state.tried.has(agent.name)) {
+        left.push(hold);
+        continue;
+      }
+      const call = hold.takeCall(this.pool);
+      if (call === undefined) continue;
+      const text = JSON.stringify(call);
+      size += Buffer.byteLength(text) + 1;
+      if (size > REQUEST_BYTES_MAX && batch.length > 0) left.push(hold);
+      else batch.push({ hold, call, text });
+    }
+    this.#queue.unshift(...left);
+    return batch;
+  }
+
+  async #exchange(agent: Agent, batch: Entry[]): Promise<[Entry, Answer | Failure][]> {
+    const { feed, signal, timeoutMs } = this.session;
+    const bell = feed.bellAt(agent);
+    const beside = bell ? `"bell":${JSON.stringify(bell)},` : '';
+    const request = {
+      pool: this.pool,
+      method: 'POST',
+      path: `/v1/leases?timeout=${timeoutMs}ms`,
+      body: `{${beside}"calls":[${batch.map((entry) => entry.text).join()}]}`,
+      timeoutMs: (timeoutMs * 9) / 8,
+      signal,
+    };
+    try {
+      return await agent.ask(request, (data) => {
+        const reply = data as { answers: AnswerOrError[]; unknown_bell?: true };
+        if (reply.unknown_bell) feed.onUnknown(bell);
+        return batch.map((entry, i) => [entry, resultOf(agent, reply.answers[i])]);
+      });
+    } catch (error) {
+      const failure = error as Failure;
+      const result = failure.code === 'invalid-value' ? Failure.tooOld(agent.name) : failure;
+      return batch.map((entry) => [entry, result]);
+    }
+  }
+}
+
+/** Throws unless the answer is well-formed. */
+function resultOf(agent: Agent, answer: AnswerOrError | undefined): Answer | Failure {
+  if (answer === undefined) throw new Error('an answer is missing');
+  if ('error' in answer) {
+    const failure = Failure.of(agent.name, answer.status, answer.error);
+    failure.isFinal = answer.status === 400 || answer.status === 409;
+    return failure;
+  }
+  if ('ended' in answer) return { ended: { message: answer.ended.message } };
+  const numbers = answer.grants.flatMap((grant) => [grant.shard, grant.token]);
+  const hasNumbers = [answer.valid_ms, answer.again_ms, ...numbers].every(Number.isSafeInteger);
+  if (answer.ticket && hasNumbers && answer.again_ms > 0) return answer;
+  throw new Error('this is not the answer to a hold');
+}
