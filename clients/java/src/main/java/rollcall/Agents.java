@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollcall;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The list of agents. All requests go to the current one, until it fails. */
+final class Agents {
+  final List<Agent> all;
+
+  /** Called after each move to another agent, without a lock. */
+  private final Runnable onMove;
+  private int current;
+
+  Agents(ClientOptions options, Threads threads, Runnable onMove) {
+    Credentials credentials = Credentials.load(options);
+    var hasReached = new AtomicBoolean();
+    all = options.agents.stream().map(String::strip).distinct()
+        .map(name -> new Agent(name, credentials, threads, hasReached)).toList();
+    if (all.isEmpty()) {
+      throw Checks.refusal("agents", all, "one or more");
+    }
+    this.onMove = onMove;
+  }
+
+  synchronized Agent current() {
+    return all.get(current);
+  }
+
+  /** Moves on until the current agent is not among those that were tried. */
+  Agent pick(Attempts tried) {
+    Agent agent = current();
+    for (; tried.has(agent); agent = current()) {
+      leave(agent);
+    }
+    return agent;
+  }
+
+  /** Moves on if this is the current agent, and there is another. */
+  void leave(Agent failed) {
+    synchronized (this) {
+      if (all.size() == 1 || current() != failed) {
+        return;
+      }
+      current = (current + 1) % all.size();
+    }
+    failed.disconnect();
+    onMove.run();
+  }
+}

@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollcall;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The right to work: one turn of a leader, one acquisition of a lock, or one shard. Any thread may
+ * use it.
+ */
+public class Lease {
+  final Hold hold;
+
+  private final Answer.Grant grant;
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  // The hold's monitor guards these.
+  private String loss;
+  private Thread worker;
+
+  Lease(Hold hold, Answer.Grant grant) {
+    this.hold = hold;
+    this.grant = grant;
+  }
+
+  /**
+   * The fencing token, which grows with each new holder. Send it with every write, so that your
+   * storage can refuse a former holder. It stays below 2^53.
+   */
+  public long token() {
+    return grant.token();
+  }
+
+  /** The number of the shard, which is 0 for a leader or a lock. */
+  public int shard() {
+    return grant.shard();
+  }
+
+  /**
+   * Call this before each step of the work. It reads the clock, so it is also right just after a
+   * pause, and it makes no request.
+   *
+   * @throws LostException once another process may be doing this work
+   */
+  public void check() {
+    String reason = loss();
+    if (reason != null) {
+      throw new LostException(reason);
+    }
+  }
+
+  /**
+   * Whether the work should return. That is so if the lease is lost, if another worker should get
+   * the shard, or if the job or the client is being closed. On the work's own thread, it takes
+   * the interrupt that says so, and the work can then save its state.
+   */
+  public boolean isStopping() {
+    synchronized (hold) {
+      boolean isStopping = loss() != null || stopped.isDone();
+      if (isStopping && worker == Thread.currentThread()) {
+        Thread.interrupted();
+      }
+      return isStopping;
+    }
+  }
+
+  /** Waits up to this long, and then gives {@link #isStopping}. */
+  public boolean awaitStop(Duration timeout) throws InterruptedException {
+    try {
+      stopped.get(Moment.nanosOf(timeout), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupt) {
+      if (!isStopping()) {
+        throw interrupt;
+      }
+    } catch (TimeoutException | ExecutionException timedOut) {
+      // The clock decides below.
+    }
+    return isStopping();
+  }
+
+  /** Completes when the work should return, and also at the release. */
+  public CompletionStage<Void> whenStopping() {
+    // The user's callbacks must not run within the hold's monitor.
+    return stopped.thenRunAsync(() -> {});
+  }
+
+  /** Why the lease is lost, or null. */
+  String loss() {
+    synchronized (hold) {
+      hold.state.checkDeadline(Moment.now());
+      return loss;
+    }
+  }
+
+  /** Names the thread that a stop interrupts, or null. */
+  void setWorker(Thread thread) {
+    synchronized (hold) {
+      worker = thread;
+    }
+  }
+
+  void stop() {
+    if (stopped.complete(null) && worker != null) {
+      worker.interrupt();
+    }
+  }
+
+  /** Keeps the first reason. */
+  void lose(String reason) {
+    loss = loss == null ? reason : loss;
+    stop();
+  }
+}

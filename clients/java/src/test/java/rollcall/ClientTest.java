@@ -1,0 +1,225 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollcall;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.logging.LogManager;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * These tests need an agent in ROLLCALL_HTTP; scripts/languages starts one. They cover what is
+ * particular to Java, and the conformance suite covers the rest.
+ */
+@Timeout(60)
+final class ClientTest {
+  private final Client client = new Client();
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  /** Lets every lease run out, as if the host had slept. */
+  private static void oversleep() {
+    Moment.wallShift += 3600 * Moment.SECOND;
+  }
+
+  @Test
+  void waitEndsWithHeldOrWithAnInterruptAndLeavesNoWaiter() throws Exception {
+    try (HeldLock lock = client.lock("wait")) {
+      long began = Moment.ticks();
+      assertThrows(HeldException.class, () -> client.tryLock("wait", Duration.ofMillis(300)));
+      assertTrue(Moment.ticks() - began >= Moment.fromMillis(300));
+      Thread.currentThread().interrupt();
+      assertThrows(InterruptedException.class, () -> client.lock("wait"));
+      lock.check();
+    }
+    client.tryLock("wait", Duration.ofSeconds(Long.MAX_VALUE)).close();
+  }
+
+  @Test
+  void lostLockThrowsAtItsFirstCloseAndInterruptsNobody() throws Exception {
+    HeldLock lock = client.lock("lost");
+    oversleep();
+    assertTrue(lock.isStopping());
+    lock.whenStopping().toCompletableFuture().get();
+    assertThrows(LostException.class, lock::close);
+    lock.close();
+    assertFalse(Thread.interrupted());
+  }
+
+  @Test
+  void interruptedThreadStillReleasesItsLock() throws Exception {
+    HeldLock lock = client.lock("interrupted");
+    Thread.currentThread().interrupt();
+    lock.close();
+    assertTrue(Thread.interrupted());
+    client.tryLock("interrupted", Duration.ZERO).close();
+  }
+
+  @Test
+  void leaderGoesOnAfterALossAndEndsWithItsFailure() throws Exception {
+    BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
+    var failure = new IOException("out of stock");
+    Job job = client.lead("turns", lease -> {
+      tokens.add(lease.token());
+      if (tokens.size() == 2) {
+        throw failure;
+      }
+      oversleep();
+      Thread.sleep(Long.MAX_VALUE);
+    });
+    assertSame(failure, assertThrows(ExecutionException.class, job::await).getCause());
+    assertTrue(tokens.take() < tokens.take());
+    assertThrows(ExecutionException.class, job.whenEnded().toCompletableFuture()::get);
+  }
+
+  @Test
+  void askedShardStaysValidAndCanSaveWithoutAnInterrupt() throws Exception {
+    var options = new LeaseOptions().balanceAfter(Duration.ZERO);
+    var started = new CountDownLatch(2);
+    var saved = new CountDownLatch(1);
+    client.shards("asked", 2, options, lease -> {
+      started.countDown();
+      lease.awaitStop(Duration.ofHours(1));
+      Thread.sleep(1);
+      lease.check();
+      saved.countDown();
+    });
+    started.await();
+    client.shards("asked", 2, options, lease -> Thread.sleep(Long.MAX_VALUE));
+    saved.await();
+  }
+
+  @Test
+  void shardThatThrowsRunsAgainAfterGrowingPauses() throws Exception {
+    long began = Moment.ticks();
+    var runs = new CountDownLatch(4);
+    client.shards("poison", 1, lease -> {
+      runs.countDown();
+      throw new StackOverflowError("bad record");
+    });
+    runs.await();
+    assertTrue(Moment.ticks() - began >= Moment.fromMillis(700));
+  }
+
+  @Test
+  void failedSaveInAShutdownHookIsPrinted() throws Exception {
+    Process child = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
+        "-cp", System.getProperty("java.class.path"), FailingSave.class.getName())
+        .redirectErrorStream(true).start();
+    assertTrue(new String(child.getInputStream().readAllBytes()).contains("the disk is full"));
+  }
+
+  static final class FailingSave {
+    public static void main(String[] arguments) throws InterruptedException {
+      var started = new CountDownLatch(1);
+      Job job = new Client().shards("save", 1, lease -> {
+        started.countDown();
+        lease.awaitStop(Duration.ofHours(1));
+        LogManager.getLogManager().reset(); // as its own hook does, sooner or later
+        throw new IOException("the disk is full");
+      });
+      Runtime.getRuntime().addShutdownHook(new Thread(job::close));
+      started.await();
+      System.exit(0);
+    }
+  }
+
+  @Test
+  void workMayCloseItsOwnJob() throws Exception {
+    BlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
+    Job job = client.shards("own", 1, lease -> jobs.take().close());
+    jobs.add(job);
+    job.await();
+  }
+
+  @Test
+  void refusalReachesTheCallerThatStartsAJob() throws Exception {
+    client.shards("count", 2, lease -> Thread.sleep(Long.MAX_VALUE));
+    assertThrows(ConflictException.class, () -> client.shards("count", 3, lease -> {}));
+  }
+
+  @Test
+  void watcherSeesTheLeadersAddressAndMeta() throws Exception {
+    var options = new LeaseOptions().address("10.0.0.1:80").meta(Map.of("zone", "eu-1"));
+    HeldLock lock = client.lock("watched", options);
+    var watch = client.watchLeader("watched");
+    Member leader = watch.next().orElseThrow();
+    assertEquals("10.0.0.1:80 eu-1", leader.address() + " " + leader.meta().get("zone"));
+    assertEquals(leader, watch.current().orElseThrow());
+    watch.close();
+    assertThrows(ClosedException.class, watch::next);
+    lock.close();
+  }
+
+  @Test
+  void lookupShowsEveryFieldOfAService() throws Exception {
+    String id = client.serve(new Service("syslog", 514).id("syslog-a").address("fd00::7").tags("eu")
+        .meta(Map.of("zone", "eu-1")).weight(3).checkPort(false)).id();
+    assertThrows(ConflictException.class, () -> client.serve(new Service("syslog", 515).id(id)));
+    var watch = client.watchService("syslog");
+    while (watch.next().isEmpty()) {
+      Thread.onSpinWait();
+    }
+    Instance found = client.lookup("syslog").get(0);
+    assertEquals(new Instance(id, "fd00::7", 514, List.of("eu"), Map.of("zone", "eu-1"), "passing",
+        found.member(), 3), found);
+    assertEquals("[fd00::7]:514", found.hostPort());
+  }
+
+  @Test
+  void heldLocksAndWatchesNeedNoThreadsAndCloseEndsAll() throws Exception {
+    HeldLock last = null;
+    for (int i = 0; i < 100; i++) {
+      last = client.lock("orders/" + i);
+      client.watchLeader("orders/" + i).next();
+    }
+    assertTrue(ownThreads() < 20, ownThreads() + " threads");
+    client.close();
+    assertThrows(LostException.class, last::check);
+    assertThrows(ClosedException.class, () -> client.lock("orders/0"));
+    while (ownThreads() > 0) {
+      Thread.sleep(10);
+    }
+  }
+
+  private static long ownThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().startsWith("rollcall")).count();
+  }
+
+  @Test
+  void badValuesAreRefused() {
+    for (ClientOptions options : List.of(new ClientOptions().agents("db1:http"),
+        new ClientOptions().agents("db1:70000"), new ClientOptions().agents(),
+        new ClientOptions().token("two words"), new ClientOptions().token("@/dev/zero"),
+        new ClientOptions().token("@/dev/null"), new ClientOptions().caFile(Path.of("/dev/null")),
+        new ClientOptions().certificate(Path.of("missing.crt"), Path.of("missing.key")))) {
+      assertThrows(InvalidException.class, () -> new Client(options));
+    }
+    assertThrows(InvalidException.class, () -> new LeaseOptions().ttl(Duration.ofMillis(10)));
+    assertThrows(InvalidException.class, () -> new LeaseOptions().limit(0));
+    assertThrows(InvalidException.class,
+        () -> client.lock("invalid", new LeaseOptions().address("x".repeat(1 << 16))));
+    assertThrows(InvalidException.class, () -> client.shards("invalid", 0, lease -> {}));
+    assertThrows(InvalidException.class, () -> client.lookup("../members"));
+  }
+}
