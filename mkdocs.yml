@@ -50,6 +50,10 @@ nav:
       - A guide for programmers: guide.md
       - Programs in Python, C++ and C: programs.md
       - Python and C: python.md
+      - Clients for Go, TypeScript and Java: clients.md
+      - Go: go.md
+      - TypeScript and JavaScript: typescript.md
+      - Java: java.md
       - Services: services.md
       - Consul's API: consul.md
       - Searching logs: logs.md

@@ -8,7 +8,7 @@ import sys
 
 import tree
 
-BLOCK = re.compile(r"<!-- (examples/\S+) -->\n```\w+\n(.*?)```", re.DOTALL)
+BLOCK = re.compile(r"<!-- ((?:clients/\w+/)?examples/\S+) -->\n```\w+\n(.*?)```", re.DOTALL)
 
 
 def without_licence(source: str) -> str:
