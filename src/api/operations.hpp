@@ -138,6 +138,9 @@ inline constexpr Operation<LeaseAnswers, LeaseCalls> call_leases{
     "callLeases", "POST", "/v1/leases", "Take, renew or release many leases"};
 inline constexpr Operation<Registered> add_witness{"addWitness", "PUT", "/v1/witnesses/{id}",
                                                    "Have the agent watch the calling process"};
+inline constexpr Operation<WitnessPipe> make_witness_pipe{
+    "makeWitnessPipe", "POST", "/v1/witnesses/{id}/pipe",
+    "Get a pipe for a process that cannot send descriptors"};
 inline constexpr Operation<Stream<SharedEvents>> open_watches{"openWatches", "GET", "/v1/watches",
                                                               "Open a stream for many watches"};
 inline constexpr Operation<WatchStream, WatchChanges> change_watches{
@@ -209,7 +212,7 @@ inline constexpr std::tuple all_operations{
     get_faults,       set_faults,       clear_faults,   call_leases,        add_witness,
     open_watches,     change_watches,   get_openapi,    list_shards,        get_shards,
     watch_shards,     release_shards,   drain_worker,   resume_worker,      open_serving,
-    hold_service,     release_service,  list_drains};
+    hold_service,     release_service,  list_drains,    make_witness_pipe};
 
 struct EventSchema {
   std::string_view name;

@@ -302,6 +302,7 @@ void Connection::proceed() {
   const bool may_be_join = method == "POST" || method == "PUT";
   request_.presence = may_be_join ? presence_on(socket_.native_handle()) : Presence::waiting;
   if (state_ == State::closed) request_.presence = Presence::gone;
+  request_.unix_socket = listener_ == Listener::tcp ? -1 : socket_.native_handle();
   host_.on_request(*this, request_);
   recycle(request_);
 }

@@ -8,7 +8,6 @@ event that this test has not seen.
 import contextlib
 import http.client
 import json
-import os
 import signal
 import socket
 import subprocess
@@ -240,16 +239,19 @@ class OpenApi(unittest.TestCase):
              "claim": "k3v9x0q2", "watch": True},
             {"action": "read", "group": "jobs", "id": "a"},
             {"action": "renew", "group": "jobs", "id": "b", "incarnation": 2}]})
-        path, pipe = f"/v1/witnesses/{answer['offer']['id']}", os.pipe()
-        process = os.pidfd_open(os.getpid())
-        for descriptor in (*pipe, process):
-            self.addCleanup(os.close, descriptor)
+        path = f"/v1/witnesses/{answer['offer']['id']}"
+        name = self.ask_socket("POST", f"{path}/pipe")["name"]
+        with self.here.socket.with_name(name).open("r+b", buffering=0) as pipe:
+            pipe.write(b"1")
+            self.ask_socket("PUT", path)
+
+    def ask_socket(self, method, path):
         with socket.socket(socket.AF_UNIX) as agent, http.client.HTTPResponse(agent) as reply:
             agent.connect(str(self.here.socket))
-            socket.send_fds(agent, [f"PUT {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: "
-                                    f"Bearer {self.token}\r\n\r\n".encode()], [pipe[0], process])
+            agent.sendall(f"{method} {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: "
+                          f"Bearer {self.token}\r\n\r\n".encode())
             reply.begin()
-            self.document.check_answer("PUT", path, reply)
+            return self.document.check_answer(method, path, reply)
 
     def use_shards(self):
         worker = "/v1/groups/clicks/members/w1"

@@ -22,6 +22,24 @@ with cluster.lead({group!r}, {id!r}, ttl=3600, **{options!r}) as lease:
     {then}
     sys.stdin.read()
 """
+# It has the agent watch it as a program in Java would, and hands the pipe to a child if told to.
+PIPE_HOLDER = """
+import json, os, socket, subprocess, sys
+path, offer = sys.argv[1:]
+def ask(request):
+    with socket.socket(socket.AF_UNIX) as agent:
+        agent.connect(path)
+        agent.sendall(f"{request} HTTP/1.0\\r\\nAuthorization: Bearer "
+                      f"{os.environ['ROLLCALL_TOKEN']}\\r\\n\\r\\n".encode())
+        return json.loads(agent.makefile().read().partition("\\n\\n")[2])
+name = ask(f"POST /v1/witnesses/{offer}/pipe")["name"]
+pipe = os.open(os.path.join(os.path.dirname(path), name), os.O_RDWR)
+os.write(pipe, b"1")
+print("watched", ask(f"PUT /v1/witnesses/{offer}")["id"] == offer, flush=True)
+for line in sys.stdin:
+    exec(line)
+    print("done", flush=True)
+"""
 FIRST, NEXT = "scheduler-7c9d8f6b5d-x2k4p", "scheduler-7c9d8f6b5d-q8w7n"
 LAST = "scheduler-7c9d8f6b5d-z5r9t"
 
@@ -235,6 +253,52 @@ class Witnesses(unittest.TestCase):
         self.assertEqual(status("GET /v1/members"), 404)
         self.assertEqual(status("PUT /v1/witnesses/guessed"), 400)
         self.assertEqual([status(f"PUT /v1/witnesses/{offer['id']}") for _ in range(2)], [200, 400])
+
+    def pipe_holder(self, *wrapper, then="pass"):
+        offer = self.offer_for(self.call("join"))["id"]
+        holder = self.here.run(*wrapper, sys.executable, "-c", PIPE_HOLDER, self.here.socket, offer)
+        self.addCleanup(holder.end)
+        os.write(holder.stdin.fileno(), f"{then}\n".encode())
+        holder.says("watched True\ndone")
+        return holder
+
+    def test_a_pipe_serves_a_process_that_cannot_send_descriptors(self):
+        holder = self.pipe_holder(*self.container("--net"))
+        self.assertEqual(list(self.rig.directory.glob("*.pipe-*")), [])
+        self.expect_kept()
+        holder.end()
+        eventually(lambda: self.other.ids(self.group) == [NEXT])
+
+    def test_a_closed_pipe_ends_no_lease_of_a_live_process(self):
+        holder = self.pipe_holder(then="os.close(pipe)")
+        self.expect_kept()
+        holder.end()
+        eventually(lambda: self.other.ids(self.group) == [NEXT])
+
+    def test_an_open_pipe_keeps_the_lease_after_the_peer_has_ended(self):
+        holder = self.pipe_holder(then="subprocess.Popen(['sleep', '600'], pass_fds=[pipe])")
+        holder.kill()
+        holder.wait()
+        self.expect_kept()
+        os.killpg(holder.pid, signal.SIGKILL)
+        eventually(lambda: self.other.ids(self.group) == [NEXT])
+
+    def test_a_pipe_needs_the_socket_a_token_and_an_offer(self):
+        path = f"/v1/witnesses/{self.offer_for(self.call('join'))['id']}"
+
+        def status(request, token=self.here.token):
+            with socket.socket(socket.AF_UNIX) as agent:
+                agent.connect(str(self.here.socket))
+                head = f"{request} HTTP/1.0\r\nAuthorization: Bearer {token}\r\n\r\n"
+                agent.sendall(head.encode())
+                return int(agent.recv(4096).split()[1])
+
+        self.assertIn("http-socket", self.here.ask("POST", f"{path}/pipe")[1]["error"]["message"])
+        self.assertEqual(self.here.ask("PUT", path)[1]["error"]["field"], "descriptors")
+        self.assertEqual(status(f"POST {path}/pipe", "guessed"), 401)
+        self.assertEqual(status("POST /v1/witnesses/guessed/pipe"), 400)
+        self.assertEqual(status(f"PUT {path}"), 400)
+        self.assertEqual(list(self.rig.directory.glob("*.pipe-*")), [])
 
     def test_only_the_very_process_is_watched(self):
         bystander = self.rig.run("cat")

@@ -95,7 +95,8 @@ http::Router make_api(const ApiContext& context, http::Guard guard) {
   add_switch_routes(routes);
   add_group_routes(routes);
   add_shard_routes(routes);
-  add_lease_routes(routes, add_watch_routes(routes, router));
+  FindBell find_bell = add_watch_routes(routes, router);
+  add_lease_routes(routes, std::move(find_bell), add_witness_routes(routes));
   add_openapi_route(routes, router);
   return router;
 }

@@ -54,6 +54,8 @@ struct ApiContext {
   const runtime::AgentMonitor* monitor = nullptr;
   /// Null: the agent's own limits are not reported.
   AgentLimits* limits = nullptr;
+  /// The path of http-socket; empty if there is none.
+  std::string socket_file = {};
 };
 
 /// The refusal if the client may not operate this agent, for a route that also serves other roles.

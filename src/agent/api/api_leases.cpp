@@ -14,12 +14,11 @@
 #include "agent/api/member_audit.hpp"
 #include "agent/api/open_lease_calls.hpp"
 #include "agent/api/witness_offers.hpp"
-#include "agent/auth/sign_in.hpp"
 #include "base/text.hpp"
 #include "runtime/embedding/hold_service.hpp"
 #include "runtime/embedding/lease_service.hpp"
 
-/// How programs hold leases: many calls in one request, and a witness for their process.
+/// How programs hold leases: many calls in one request.
 namespace rollcall::agent {
 namespace {
 
@@ -273,34 +272,12 @@ void post_leases(const LeaseRoute& route, Call& call) {
                     replies);
 }
 
-void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
-  SignIn* const sign_in = call.context.sign_in;
-  if (sign_in != nullptr && call.request.listener != http::Listener::abstract_socket) {
-    auto refusal = sign_in->objection(call.request, http::Right::write, TokenGate::Clock::now());
-    if (refusal) return call.respond(*std::move(refusal));
-  }
-  Groups* const groups = call.groups();
-  const std::string& id = call.path.at(0);
-  const auto request = call.request.descriptors ? offers->take(id) : std::nullopt;
-  if (!call.request.descriptors) {
-    call.refuse(invalid_value("send them with this request, over a Unix socket", "descriptors"));
-  } else if (!request) {
-    call.refuse(invalid_value("allowed: the id of an unused offer from POST /v1/leases", "id"));
-  }
-  if (call.is_refused || !request) return;
-  runtime::add_witness(*groups, *request, call.request.descriptors,
-                       call.confirm(api::Registered{id}));
-}
-
 }  // namespace
 
-void add_lease_routes(Routes& routes, FindBell find_bell) {
-  const auto offers = std::make_shared<WitnessOffers>();
+void add_lease_routes(Routes& routes, FindBell find_bell, std::shared_ptr<WitnessOffers> offers) {
   routes.add(api::call_leases,
-             std::bind_front(post_leases, LeaseRoute{offers, std::move(find_bell)}),
+             std::bind_front(post_leases, LeaseRoute{std::move(offers), std::move(find_bell)}),
              {.right = http::Right::write, .parameters = {"timeout"}});
-  routes.add(api::add_witness, std::bind_front(put_witness, offers),
-             {.right = http::Right::open, .serves_abstract_socket = true});
 }
 
 }  // namespace rollcall::agent

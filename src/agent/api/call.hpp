@@ -30,6 +30,8 @@ class Bell;
 /// What the routes of the HTTP API are made of.
 namespace rollcall::agent {
 
+class WitnessOffers;
+
 /// One request at its route: reads what it asks for, and answers it.
 ///
 /// Errors:  the first thing that is wrong is answered at once, and reading goes on with defaults.
@@ -175,7 +177,9 @@ void add_group_list_route(Routes& routes);
 void add_shard_routes(Routes& routes);
 /// After the routes of groups, shards, services and events, which it uses.
 FindBell add_watch_routes(Routes& routes, const http::Router& router);
-void add_lease_routes(Routes& routes, FindBell find_bell);
+/// Returns the offers that these routes take.
+std::shared_ptr<WitnessOffers> add_witness_routes(Routes& routes);
+void add_lease_routes(Routes& routes, FindBell find_bell, std::shared_ptr<WitnessOffers> offers);
 /// Describes what the router has by then.
 void add_openapi_route(Routes& routes, const http::Router& router);
 

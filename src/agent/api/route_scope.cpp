@@ -18,7 +18,8 @@ RouteScope scope_of_route(std::string_view method, std::string_view pattern) {
   if (is_among(api::send_query)) return RouteScope::query;
   if (is_among(api::list_groups, api::list_shards, api::list_services, api::list_drains,
                api::follow_events, api::call_leases, api::open_watches, api::change_watches,
-               api::open_serving, api::hold_service, api::release_service)) {
+               api::open_serving, api::hold_service, api::release_service,
+               api::make_witness_pipe)) {
     return RouteScope::handler_decides;
   }
   if (is_among(api::list_members, api::get_member, api::get_round_trip, api::get_self,

@@ -79,6 +79,8 @@ TEST_F(ForeignTokenTest, IsRefusedOnEveryRouteThatIsNotAnException) {
       "GET /", "GET /dashboard/app.css", "GET /dashboard/app.js", "GET /healthz", "GET /readyz",
       "GET /openapi.json", "GET /v1/session", "POST /v1/session", "DELETE /v1/session",
       "PUT /v1/witnesses/{id}",
+      // This needs an offer, which only the answer about a lease has.
+      "POST /v1/witnesses/{id}/pipe",
       // These read the membership.
       "GET /v1/members", "GET /v1/members/{name}", "GET /v1/members/{name}/rtt", "GET /v1/self",
       "GET /v1/suspects", "GET /v1/status", "GET /v1/protocol", "GET /v1/leader", "GET /v1/views",

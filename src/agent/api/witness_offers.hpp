@@ -28,6 +28,10 @@ class WitnessOffers {
     open_.push_back({.process = random_word() + random_word(), .number = request_number});
     return open_.back().process;
   }
+  bool is_open(const std::string& id) {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::find(open_, id, &runtime::WitnessedRequest::process) != open_.end();
+  }
   /// Returns the request that got this offer. Its process is known by the offer's id from now on.
   std::optional<runtime::WitnessedRequest> take(const std::string& id) {
     const std::lock_guard lock(mutex_);

@@ -207,7 +207,8 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
       .traffic = &traffic_,
       .token_log = &token_log_,
       .monitor = &monitor_,
-      .limits = &limits_};
+      .limits = &limits_,
+      .socket_file = config_.get()->settings.http_socket};
   router_.emplace(make_api(context, http::Guard(server_->address())));
   if (!sign_in_) return;
   router_->set_gate([this](const http::Request& request, http::Right needed) {

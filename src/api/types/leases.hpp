@@ -134,6 +134,12 @@ struct WitnessOffer {
 };
 BOOST_DESCRIBE_STRUCT(WitnessOffer, (), (id, socket));
 
+struct WitnessPipe {
+  std::string name = {};
+};
+BOOST_DESCRIBE_STRUCT(WitnessPipe, (), (name));
+ROLLCALL_API_FIELD(WitnessPipe::name, .help = "A named pipe in the directory of http-socket.");
+
 struct LeaseAnswers {
   std::vector<LeaseAnswer> answers = {};
   std::optional<WitnessOffer> offer = {};

@@ -11,6 +11,8 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
+#include "os/pidfd.hpp"
+
 namespace rollcall::runtime {
 namespace {
 
@@ -92,6 +94,23 @@ ssize_t receive_with_descriptors(int socket, std::span<char> bytes,
     descriptors.emplace_back(fd);
   }
   return size;
+}
+
+UniqueFd open_peer(int socket) {
+  constexpr int peer_pidfd_option = 77;  // SO_PEERPIDFD, which older system headers lack
+  int pidfd = -1;
+  socklen_t size = sizeof pidfd;
+  if (::getsockopt(socket, SOL_SOCKET, peer_pidfd_option, &pidfd, &size) == 0) {
+    return UniqueFd(pidfd);
+  }
+  return errno == ENOPROTOOPT ? open_visible_peer(socket) : UniqueFd();
+}
+
+UniqueFd open_visible_peer(int socket) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  const bool is_known = ::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0;
+  return is_known && peer.pid > 0 ? os::open_pidfd(peer.pid) : UniqueFd();
 }
 
 }  // namespace rollcall::runtime

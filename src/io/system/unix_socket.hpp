@@ -30,4 +30,10 @@ bool send_with_descriptors(int socket, std::string_view bytes, std::span<const i
 ssize_t receive_with_descriptors(int socket, std::span<char> bytes,
                                  std::vector<UniqueFd>& descriptors);
 
+/// A pidfd of the process that has connected, in any pid namespace. It is not open if that process
+/// is gone. Before Linux 6.5, this falls back on open_visible_peer().
+UniqueFd open_peer(int socket);
+/// Needs a process that has a pid in this namespace. If it has ended, the pid may be another's.
+UniqueFd open_visible_peer(int socket);
+
 }  // namespace rollcall::runtime
