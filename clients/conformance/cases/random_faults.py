@@ -35,16 +35,21 @@ FAULTS_WITHOUT_WORK_MAX = 10
 class Process:
     """A driver that keeps a job in each group, and is started again after a kill."""
 
-    def __init__(self, cluster: Cluster, command: str, links: list[Link],
+    def __init__(self, cluster: Cluster, command: str, links: list[Link], local: Agent,
                  dice: random.Random) -> None:
         self.links, self.jobs = links, dict[str, Job]()
         self._cluster, self._command, self._dice = cluster, command, dice
+        self._local, self._uses_socket = local, False
         self._returns: dict[Work, float] = {}
 
     async def start(self) -> None:
+        """Every second life uses the socket, which a witness may need and no link can cut."""
+        first, *others = (link.address for link in self.links)
         self.driver: Driver = await self._cluster.driver(
-            *(link.address for link in self.links), command=self._command)
+            f"unix:{self._local.socket}" if self._uses_socket else first, *others,
+            command=self._command)
         if "witness" in self.driver.features:
+            self._uses_socket = not self._uses_socket
             await self.driver.ask("witness")
         self.jobs, self._returns = {}, {}
         self._task = self._cluster.stage.spawn(self._work())
@@ -163,12 +168,14 @@ async def random_faults(stage: Stage) -> None:
     for number in range(max(len(commands), PROCESSES_MIN)):
         links = [await cluster.link(cluster.agents[(number + at) % 3]) for at in range(3)]
         dice = random.Random(f"{stage.options.seed}/{number}")
-        processes.append(Process(cluster, commands[number % len(commands)], links, dice))
+        processes.append(Process(cluster, commands[number % len(commands)], links,
+                                 cluster.agents[number % 3], dice))
         await processes[-1].start()
     await _all_work(stage, processes, "before the faults")
     began = now()
     await _inject(stage, cluster.agents, processes)
-    judged = sum(work.held_until > began for work in stage.works())
+    judged = [work for work in stage.works() if work.held_until > began]
     await _all_work(stage, processes, "after the faults")
     stage.note = (f"{stage.options.faults} faults of seed {stage.options.seed}, "
-                  f"{judged} grants worked on meanwhile")
+                  f"{len(judged)} grants worked on meanwhile, "
+                  f"{sum(work.is_watched for work in judged)} of them with a witness")

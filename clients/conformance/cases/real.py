@@ -169,8 +169,8 @@ async def a_child_that_lives_on_keeps_the_lease(stage: Stage) -> None:
 @real("witness")
 async def neither_a_relay_nor_a_collection_ends_the_lease(stage: Stage) -> None:
     cluster = await Cluster.start(stage)
-    path = stage.directory / "relay.sock"
     agent, = cluster.agents
+    path = agent.socket.with_name("relay.sock")  # where the client also finds the agent's pipes
     relay = subprocess.Popen([sys.executable, "-B", RELAY, path, f"unix:{agent.socket}"])
     stage.callback(relay.wait)
     stage.callback(relay.kill)
