@@ -54,7 +54,9 @@ type agent struct {
 	credentials      *credentials
 	// hasReached says whether any agent of this client has ever answered.
 	hasReached *atomic.Bool
-	pools      [poolCount]*http.Transport
+	// isRemote says whether the latest connection has left this network namespace.
+	isRemote atomic.Bool
+	pools    [poolCount]*http.Transport
 }
 
 func newAgent(name string, credentials *credentials, hasReached *atomic.Bool) (*agent, error) {
@@ -84,11 +86,20 @@ func newAgent(name string, credentials *credentials, hasReached *atomic.Bool) (*
 
 func (a *agent) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	dialer := &net.Dialer{Timeout: connectTimeout}
-	if a.tlsHost == "" {
-		return dialer.DialContext(ctx, a.network, a.address)
+	connect := dialer.DialContext
+	if a.tlsHost != "" {
+		secure := &tls.Dialer{NetDialer: dialer, Config: a.credentials.tlsConfig(a.tlsHost)}
+		connect = secure.DialContext
 	}
-	secure := &tls.Dialer{NetDialer: dialer, Config: a.credentials.tlsConfig(a.tlsHost)}
-	return secure.DialContext(ctx, a.network, a.address)
+	connection, err := connect(ctx, a.network, a.address)
+	if err != nil {
+		return nil, err
+	}
+	own, _ := connection.LocalAddr().(*net.TCPAddr)
+	if peer, _ := connection.RemoteAddr().(*net.TCPAddr); peer != nil && own != nil {
+		a.isRemote.Store(!peer.IP.IsLoopback() && !peer.IP.Equal(own.IP))
+	}
+	return connection, nil
 }
 
 func (a *agent) disconnect() {

@@ -64,10 +64,20 @@ func (a *agents) leave(failed *agent) {
 	}
 }
 
-func (a *agents) advance() {
+func (a *agents) returnToFirst() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.current != 0 {
+		a.moveTo(0)
+	}
+}
+
+func (a *agents) advance() { a.moveTo((a.current + 1) % len(a.all)) }
+
+func (a *agents) moveTo(next int) {
 	a.endVisit()
 	go a.all[a.current].disconnect()
-	a.current = (a.current + 1) % len(a.all)
+	a.current = next
 	a.visit, a.endVisit = context.WithCancel(context.Background())
 }
 

@@ -33,12 +33,14 @@ type call struct {
 	Drain    bool         `json:"drain,omitempty"`
 	End      bool         `json:"end,omitempty"`
 	Lapsed   bool         `json:"lapsed,omitempty"`
+	Watch    bool         `json:"watch,omitempty"`
 }
 
 type answer struct {
 	Ticket      string
 	ValidMs     int64 `json:"valid_ms"`
 	AgainMs     int64 `json:"again_ms"`
+	Watched     bool
 	Grants      []grant
 	Leader      string
 	LeaderPlain bool `json:"leader_plain"`
@@ -68,6 +70,7 @@ type holdState struct {
 	hasNews        bool
 	tried          attempts
 	mayHaveJoined  bool
+	isWatched      bool
 
 	// By shard: the latest answer's grants, the last token that was started or declined, and the
 	// work that has not returned.
@@ -230,6 +233,7 @@ func (s *holdState) onAnswer(c call, a answer, sent, now clock.Moment) {
 
 func (s *holdState) onRenewal(a answer, sent, now clock.Moment) {
 	s.terms.wasAccepted.Store(true)
+	s.isWatched = a.Watched
 	s.ticket, s.obstacle = a.Ticket, nil                               // (1)
 	s.deadline = sent.Add(time.Duration(a.ValidMs) * time.Millisecond) // (2)
 	// Holds that are due at about the same time share a request, because the time is rounded down.
@@ -267,6 +271,7 @@ func (s *holdState) onRenewal(a answer, sent, now clock.Moment) {
 // onFailure returns an error that the user should be warned of, or nil.
 func (s *holdState) onFailure(c call, f *failure, sent, now clock.Moment) *detailedError {
 	s.mayHaveJoined = s.mayHaveJoined || (f.kind == ErrUnavailable && !f.isUnsent)
+	s.isWatched = false
 	if c.End || !s.isEnding {
 		s.retryAfter(sent)
 	}

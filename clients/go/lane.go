@@ -35,6 +35,8 @@ type batch struct {
 	holds []*hold
 	calls []call
 	texts []json.RawMessage
+	// wantsWitness is also set if this agent cannot be one.
+	wantsWitness bool
 }
 
 func (l *lane) enqueue(h *hold) {
@@ -82,11 +84,14 @@ func (l *lane) collect(holds []*hold) (b batch, left []*hold) {
 		if !ok {
 			continue
 		}
+		wantsWitness := h.state.terms.wantsWitness && !c.End
+		c.Watch = wantsWitness && l.session.witness.isAt(b.agent)
 		text := encode(c)
 		if size += len(text) + 1; size > requestBytesMax && len(b.calls) > 0 {
 			return b, append(left, holds[i:]...)
 		}
 		b.holds, b.calls, b.texts = append(b.holds, h), append(b.calls, c), append(b.texts, text)
+		b.wantsWitness = b.wantsWitness || wantsWitness
 	}
 	return b, left
 }
@@ -123,12 +128,15 @@ func (l *lane) send(b batch) {
 
 func (l *lane) exchange(b batch) ([]answer, *failure) {
 	timeout, bell := l.session.timeout(), l.session.feed.bellAt(b.agent)
+	witnessID := l.session.witness.idAt(b.agent)
 	body := encode(struct {
-		Bell  string            `json:"bell,omitempty"`
-		Calls []json.RawMessage `json:"calls"`
-	}{bell, b.texts})
+		Witness string            `json:"witness,omitempty"`
+		Bell    string            `json:"bell,omitempty"`
+		Calls   []json.RawMessage `json:"calls"`
+	}{witnessID, bell, b.texts})
 	var reply struct {
 		Answers     []answer
+		Offer       *witnessOffer
 		UnknownBell bool `json:"unknown_bell"`
 	}
 	failed := b.agent.ask(l.session.ctx, request{pool: l.pool, method: http.MethodPost,
@@ -142,6 +150,10 @@ func (l *lane) exchange(b batch) ([]answer, *failure) {
 	}
 	if reply.UnknownBell {
 		l.session.feed.onUnknown(bell)
+	}
+	isRenewal := func(a answer) bool { return a.Ticket != "" }
+	if failed == nil && b.wantsWitness && slices.ContainsFunc(reply.Answers, isRenewal) {
+		l.session.witness.onReply(b.agent, witnessID, reply.Offer)
 	}
 	return reply.Answers, failed
 }

@@ -41,6 +41,14 @@ func (l *Lease) Check() error {
 	return l.loss
 }
 
+// Watched says whether the agent would end the lease at once if this process died now. That
+// begins a moment after the first lease; see [WithEndsWithProcess].
+func (l *Lease) Watched() bool {
+	l.hold.mu.Lock()
+	defer l.hold.mu.Unlock()
+	return l.loss == nil && l.hold.state.isWatched
+}
+
 // lose keeps the first reason.
 func (l *Lease) lose(reason error) {
 	if l.loss == nil {

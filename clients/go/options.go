@@ -5,6 +5,7 @@ package rollcall
 
 import (
 	"maps"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -59,12 +60,21 @@ func WithHandOverTime(d time.Duration) Option {
 	return func(t *terms) { t.member.HandOverTime = durationText(d) }
 }
 
+// WithEndsWithProcess says that no work goes on after this process has died, neither in a child
+// nor in a database. The first agent, if it is on this Linux host, then ends the lease as soon as
+// the process dies. The default is true only in process 1 of a container, whose children die with it.
+func WithEndsWithProcess(ends bool) Option {
+	return func(t *terms) { t.wantsWitness = ends }
+}
+
 // terms are what all holds of one call have in common.
 type terms struct {
 	group  string
 	ttl    time.Duration
 	member memberTerms
 	wait   *time.Duration
+	// wantsWitness is the option WithEndsWithProcess.
+	wantsWitness bool
 	// giveUpAt is the monotonic time from which an attempt without a grant is the last.
 	giveUpAt time.Duration
 	// wasAccepted means that an agent has given one of the holds a ticket.
@@ -85,6 +95,7 @@ type memberTerms struct {
 func newTerms(t terms, options []Option) (*terms, error) {
 	isTry := t.wait != nil
 	t.ttl, t.giveUpAt, t.wasAccepted = defaultTTL, never, new(atomic.Bool)
+	t.wantsWitness = os.Getpid() == 1
 	for _, option := range options {
 		option(&t)
 	}

@@ -11,12 +11,13 @@ import (
 	"time"
 )
 
-// session has the holds of a client, and the lanes and the feed that they share.
+// session has the holds of a client, and the lanes, the feed and the witness that they share.
 type session struct {
-	agents *agents
-	log    *logger
-	lanes  [renewalPool + 1]*lane
-	feed   *feed
+	agents  *agents
+	log     *logger
+	lanes   [renewalPool + 1]*lane
+	feed    *feed
+	witness *witness
 	// ctx is cancelled when the client has given up its last releases.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -34,6 +35,7 @@ func newSession(agents *agents, log *logger) *session {
 		s.lanes[i] = &lane{session: s, pool: pool(i)}
 	}
 	s.feed = &feed{session: s, watches: map[int64]*watch{}}
+	s.witness = &witness{session: s, first: agents.all[0], pause: witnessPauseMin}
 	return s
 }
 

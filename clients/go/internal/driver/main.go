@@ -13,10 +13,13 @@ import (
 	"log"
 	"maps"
 	"os"
+	"os/exec"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"rollcall.example/rollcall"
@@ -42,9 +45,10 @@ type work struct {
 }
 
 type driver struct {
-	client  *rollcall.Client
-	cancels map[string]context.CancelFunc
-	works   sync.Map // of work, by "JOB SHARD TOKEN"
+	client          *rollcall.Client
+	cancels         map[string]context.CancelFunc
+	works           sync.Map // of work, by "JOB SHARD TOKEN"
+	endsWithProcess atomic.Bool
 }
 
 var say = log.New(os.Stdout, "", 0).Println
@@ -55,7 +59,7 @@ func main() {
 		log.Fatal(err)
 	}
 	d := &driver{client: client, cancels: map[string]context.CancelFunc{}}
-	say("ready hold bell batches tls shard-of clock discovery")
+	say("ready hold bell batches tls shard-of clock discovery witness")
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		d.obey(strings.Fields(lines.Text()))
 	}
@@ -82,11 +86,25 @@ func (d *driver) obey(words []string) {
 	case "check":
 		for end := time.Now().Add(milliseconds(words[4])); time.Now().Before(end); {
 		}
-		if d.workOf(words).lease.Check() == nil {
-			say("answer held")
-		} else {
+		if lease := d.workOf(words).lease; lease.Check() != nil {
 			say("answer lost")
+		} else if lease.Watched() {
+			say("answer watched")
+		} else {
+			say("answer held")
 		}
+	case "witness":
+		d.endsWithProcess.Store(true)
+		say("answer ok")
+	case "child":
+		child := exec.Command("sleep", "600")
+		if err := child.Start(); err != nil {
+			log.Fatal(err)
+		}
+		say("answer", child.Process.Pid)
+	case "collect":
+		runtime.GC()
+		say("answer ok")
 	case "shard-of":
 		say("answer", rollcall.ShardOf(words[1], number(words[2])))
 	case "sleep", "set-clock":
@@ -170,16 +188,19 @@ func (d *driver) hold(ctx context.Context, kind, job, group string, ttl time.Dur
 		}
 		return nil
 	}
-	withTTL := rollcall.WithTTL(ttl)
+	options := []rollcall.Option{rollcall.WithTTL(ttl)}
+	if d.endsWithProcess.Load() {
+		options = append(options, rollcall.WithEndsWithProcess(true))
+	}
 	switch kind {
 	case "shards":
-		return d.client.Shards(ctx, group, count, run, withTTL, rollcall.WithBalanceAfter(0))
+		return d.client.Shards(ctx, group, count, run, append(options, rollcall.WithBalanceAfter(0))...)
 	case "lead":
-		return d.client.Lead(ctx, group, run, withTTL)
+		return d.client.Lead(ctx, group, run, options...)
 	case "try":
-		return d.client.TryLock(ctx, group, run, withTTL, rollcall.WithLimit(count))
+		return d.client.TryLock(ctx, group, run, append(options, rollcall.WithLimit(count))...)
 	}
-	return d.client.Lock(ctx, group, run, withTTL, rollcall.WithLimit(count))
+	return d.client.Lock(ctx, group, run, append(options, rollcall.WithLimit(count))...)
 }
 
 func report[T any](job string, states iter.Seq2[T, error], text func(T) string) error {
