@@ -53,6 +53,11 @@ export class Agent {
     } else refuse('agents', name, 'HOST:PORT, https://HOST:PORT or unix:PATH');
   }
 
+  /** The path of its Unix socket, if it has one. */
+  get socket(): string | undefined {
+    return 'path' in this.#target ? this.#target.path : undefined;
+  }
+
   /** Closes idle connections. Behind a load balancer, new ones may reach another agent. */
   disconnect(only?: Pool): void {
     for (const [name, pool] of this.#pools) {

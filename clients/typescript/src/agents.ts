@@ -16,14 +16,14 @@ export class Agents {
   /** Called after each move to another agent. */
   onMove = (): void => undefined;
   #current: Agent;
-  readonly #others: Agent[];
+  readonly #all: Agent[];
 
   constructor(addresses: readonly string[], credentials: Credentials) {
     const shared = { credentials, hasReached: false };
     const names = new Set(addresses.map((address) => address.trim()));
-    this.#others = [...names].map((name) => new Agent(name, shared));
+    this.#all = [...names].map((name) => new Agent(name, shared));
     this.count = names.size;
-    this.first = this.#current = this.#others.shift() ?? refuse('agents', [], 'one or more');
+    this.first = this.#current = this.#all[0] ?? refuse('agents', [], 'one or more');
   }
 
   /** Moves on until the current agent is not among those that were tried. */
@@ -34,16 +34,23 @@ export class Agents {
 
   /** Moves on if this is the current agent, and there is another. */
   leave(failed: Agent): void {
-    const next = failed === this.#current ? this.#others.shift() : undefined;
-    if (next === undefined) return;
-    this.#others.push(failed);
-    this.#current = next;
-    failed.disconnect();
-    this.onMove();
+    if (failed === this.#current)
+      this.#moveTo(this.#all[this.#all.indexOf(failed) + 1] ?? this.first);
+  }
+
+  returnToFirst(): void {
+    this.#moveTo(this.first);
   }
 
   close(): void {
-    for (const agent of [this.#current, ...this.#others]) agent.disconnect();
+    for (const agent of this.#all) agent.disconnect();
+  }
+
+  #moveTo(next: Agent): void {
+    if (next === this.#current) return;
+    this.#current.disconnect();
+    this.#current = next;
+    this.onMove();
   }
 }
 

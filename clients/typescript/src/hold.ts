@@ -43,7 +43,7 @@ export class Hold {
     this.done = new Promise((resolve) => (this.#onDone = resolve));
     const id = ID_PREFIX + randomBytes(12).toString('hex');
     this.state = new HoldState(id, terms, session.agents.count, (grant) => {
-      const held = new HeldGrant(grant, signal, () => this.state.checkDeadline(readClock()));
+      const held = new HeldGrant(grant, signal, this.state);
       void Promise.resolve(held)
         .then(work)
         .then(() => this.#change((now) => this.state.release(held, now)));

@@ -32,12 +32,14 @@ export interface Call {
   drain?: boolean;
   end?: boolean;
   lapsed?: boolean;
+  watch?: boolean;
 }
 
 export interface Renewal {
   ticket: string;
   valid_ms: number;
   again_ms: number;
+  watched?: boolean;
   grants: Grant[];
   leader?: string;
   leader_plain?: boolean;
@@ -72,6 +74,7 @@ export class HoldState {
   verdict: RollcallError | undefined;
   /** All work has returned, and no more will start. */
   isEnding = false;
+  isWatched = false;
 
   #ticket: string | undefined;
   #due = 0;
@@ -188,6 +191,7 @@ export class HoldState {
   /** Returns a failure that the user should be warned of. */
   onFailure(call: Call, failure: Failure, sent: Moment, now: Moment): Failure | undefined {
     this.#mayHaveJoined ||= failure.kind === UnavailableError && !failure.isUnsent;
+    this.isWatched = false;
     if (call.end || !this.isEnding) this.#retryAfter(sent);
     const round = this.tried.add(failure);
     this.#lastFailure = round ?? failure;
@@ -211,6 +215,7 @@ export class HoldState {
     const { group, hasShards, giveUpAt } = this.terms;
     this.#lastFailure = undefined;
     this.terms.wasAccepted = true;
+    this.isWatched = answer.watched === true;
     this.#ticket = answer.ticket; // (1)
     const valid = answer.valid_ms;
     this.deadline = { monotonic: sent.monotonic + valid, wall: sent.wall + valid }; // (2)

@@ -16,6 +16,12 @@ interface Entry {
   text: string;
 }
 
+interface Reply {
+  answers: AnswerOrError[];
+  offer?: { id: string };
+  unknown_bell?: true;
+}
+
 /**
  * Sends the calls of many holds over one connection. Calls that arrive while a request is open
  * share the next one.
@@ -75,6 +81,7 @@ export class Lane {
       }
       const call = hold.takeCall(this.pool);
       if (call === undefined) continue;
+      if (wantsWitness({ hold, call }) && this.session.witness.isAt(agent)) call.watch = true;
       const text = JSON.stringify(call);
       size += Buffer.byteLength(text) + 1;
       if (size > REQUEST_BYTES_MAX && batch.length > 0) left.push(hold);
@@ -85,9 +92,11 @@ export class Lane {
   }
 
   async #exchange(agent: Agent, batch: Entry[]): Promise<[Entry, Answer | Failure][]> {
-    const { feed, signal, timeoutMs } = this.session;
-    const bell = feed.bellAt(agent);
-    const beside = bell ? `"bell":${JSON.stringify(bell)},` : '';
+    const { feed, witness, signal, timeoutMs } = this.session;
+    const [bell, witnessId] = [feed.bellAt(agent), witness.idAt(agent)];
+    const field = (name: string, value: string | undefined): string =>
+      value ? `"${name}":${JSON.stringify(value)},` : '';
+    const beside = field('bell', bell) + field('witness', witnessId);
     const request = {
       pool: this.pool,
       method: 'POST',
@@ -98,8 +107,11 @@ export class Lane {
     };
     try {
       return await agent.ask(request, (data) => {
-        const reply = data as { answers: AnswerOrError[]; unknown_bell?: true };
+        const reply = data as Reply;
         if (reply.unknown_bell) feed.onUnknown(bell);
+        if (batch.some(wantsWitness) && reply.answers.some((answer) => 'grants' in answer)) {
+          witness.onReply(agent, witnessId, reply.offer?.id);
+        }
         return batch.map((entry, i) => [entry, resultOf(agent, reply.answers[i])]);
       });
     } catch (error) {
@@ -108,6 +120,10 @@ export class Lane {
       return batch.map((entry) => [entry, result]);
     }
   }
+}
+
+function wantsWitness({ hold, call }: Omit<Entry, 'text'>): boolean {
+  return hold.state.terms.wantsWitness && !call.end;
 }
 
 /** Throws unless the answer is well-formed. */

@@ -1,8 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 import { LostError, type RollcallError } from './errors.js';
-import type { Grant, Running } from './hold_state.js';
+import type { Grant, HoldState, Running } from './hold_state.js';
 import { Scope } from './signals.js';
+import { readClock } from './time.js';
 import type { Lease } from './types.js';
 
 /** One grant, with the `lease` that its work sees. */
@@ -17,13 +18,14 @@ export class HeldGrant implements Running {
   constructor(
     { shard, token }: Grant,
     callerSignal: AbortSignal,
-    private readonly checkDeadline: () => void,
+    private readonly hold: HoldState,
   ) {
     const signal = (): AbortSignal => {
-      checkDeadline();
+      hold.checkDeadline(readClock());
       if (this.#stopReason) this.#scope.abort(this.#stopReason);
       return this.#scope.signal;
     };
+    const isWatched = (): boolean => hold.isWatched && !this.loss();
     this.#scope = new Scope(callerSignal);
     this.shard = shard;
     this.token = token;
@@ -32,6 +34,9 @@ export class HeldGrant implements Running {
       token,
       get signal() {
         return signal();
+      },
+      get watched() {
+        return isWatched();
       },
       check: () => {
         const loss = this.loss();
@@ -42,7 +47,7 @@ export class HeldGrant implements Running {
 
   /** Why the lease is lost, if it is. */
   loss(): LostError | undefined {
-    this.checkDeadline();
+    this.hold.checkDeadline(readClock());
     return this.#loss;
   }
 

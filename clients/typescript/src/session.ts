@@ -7,11 +7,12 @@ import type { Hold } from './hold.js';
 import { Lane } from './lane.js';
 import type { Logger } from './logger.js';
 import { within } from './time.js';
+import { Witness } from './witness.js';
 
 /** How long closing waits for releases that no agent has confirmed. */
 const CLOSE_TIMEOUT_MS = 5000;
 
-/** The holds of a client, and the lanes and the feed that they share. */
+/** The holds of a client, and the lanes, the feed and the witness that they share. */
 export class Session {
   readonly #closed = new AbortController();
   /** Aborted when the client has given up its last releases. */
@@ -23,6 +24,7 @@ export class Session {
     renewals: new Lane(this, 'renewals'),
   };
   readonly feed: Feed;
+  readonly witness: Witness;
   readonly #countsByTtl = new Map<number, number>();
 
   constructor(
@@ -30,6 +32,7 @@ export class Session {
     readonly logger: Logger,
   ) {
     this.feed = new Feed(this);
+    this.witness = new Witness(this);
   }
 
   /** Leaves the time to try every agent within the shortest lease. */
@@ -55,6 +58,7 @@ export class Session {
       this.logger.warn('no agent has confirmed a release, so the successor may wait for the ttl');
     }
     this.#closed.abort();
+    this.witness.close();
     this.agents.close();
   }
 

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-import { checkBody, checkKeys, checkName, checkNumber, checkTtl } from './checks.js';
+import { checkBody, checkKeys, checkName, checkNumber, checkTtl, refuse } from './checks.js';
 import type { ShardOptions, TryLockOptions } from './types.js';
 
-const COMMON = ['signal', 'ttlMs', 'address', 'meta'];
+const COMMON = ['signal', 'ttlMs', 'address', 'meta', 'endsWithProcess'];
 const OPTIONS = {
   lock: [...COMMON, 'limit'],
   try: [...COMMON, 'limit', 'waitMs'],
@@ -15,6 +15,7 @@ export interface Terms {
   readonly group: string;
   readonly ttlMs: number;
   readonly hasShards: boolean;
+  readonly wantsWitness: boolean;
   /** The field of that name in a join. */
   readonly member: unknown;
   /** The monotonic time from which an attempt without a grant is the last. */
@@ -32,6 +33,8 @@ export function termsOf(
   checkName(group);
   checkKeys(options, OPTIONS[kind]);
   const { address, meta, limit = 1, waitMs = 0 } = options;
+  const wantsWitness = options.endsWithProcess ?? process.pid === 1;
+  if (typeof wantsWitness !== 'boolean') refuse('endsWithProcess', wantsWitness, 'true or false');
   const [ttlMs, hasShards] = [checkTtl(options.ttlMs), kind === 'shards'];
   const duration = (field: 'balanceAfterMs' | 'handOverTimeMs'): string | undefined =>
     options[field] === undefined ? undefined : `${checkNumber(field, options[field], 0)}ms`;
@@ -46,5 +49,12 @@ export function termsOf(
   };
   const wait = kind === 'try' && waitMs !== Infinity ? checkNumber('waitMs', waitMs, 0) : Infinity;
   const copy: unknown = JSON.parse(checkBody('address and meta', member));
-  return { group, ttlMs, hasShards, member: copy, giveUpAt: performance.now() + wait };
+  return {
+    group,
+    ttlMs,
+    hasShards,
+    wantsWitness,
+    member: copy,
+    giveUpAt: performance.now() + wait,
+  };
 }

@@ -32,6 +32,12 @@ export interface LeaseOptions extends CallOptions {
   address?: string;
   /** Labels that those who watch the leader or the shards can see. */
   meta?: Readonly<Record<string, string>>;
+  /**
+   * No work goes on after this process has died, neither in a child nor in a database. The first
+   * agent, if it is a `unix:PATH` on Linux, then ends the lease as soon as the process dies. The
+   * default is true only in process 1 of a container, whose children die with it.
+   */
+  endsWithProcess?: boolean;
 }
 
 export interface LockOptions extends LeaseOptions {
@@ -62,6 +68,11 @@ export interface Lease {
    * `ClosedError`, or the reason of the caller's signal.
    */
   readonly signal: AbortSignal;
+  /**
+   * Whether the agent would end the lease at once if this process died now. That begins a moment
+   * after the first lease; see the option `endsWithProcess`.
+   */
+  readonly watched: boolean;
   /**
    * Throws a `LostError` once another process may be doing this work. Call it before each step.
    * It reads the clock, so it is also right just after a pause or a blocked event loop.

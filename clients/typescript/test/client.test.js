@@ -37,6 +37,14 @@ test('a lock gives the result or the error of its work, and is then free', async
   await client.tryLock('result', nothing);
 });
 
+test('a text from the environment does not turn the witness on', async (t) => {
+  const locking = connect(t).lock('text', { endsWithProcess: 'false' }, nothing);
+  await assert.rejects(locking, {
+    name: 'InvalidError',
+    message: /endsWithProcess.*true or false/,
+  });
+});
+
 test('a wait ends with HeldError, or with the reason of its signal', async (t) => {
   const client = connect(t);
   await client.lock('wait', async () => {

@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Lets the conformance suite of docs/conformance.md test the TypeScript client.
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import * as rollcall from 'rollcall-cluster';
 
 const OUTCOMES = {
@@ -24,6 +27,7 @@ const cancels = new Map();
 const works = new Map();
 const say = (...words) => process.stdout.write(words.join(' ') + '\n');
 
+let endsWithProcess;
 let wallShift = 0;
 const realNow = Date.now;
 Date.now = () => realNow() + wallShift;
@@ -45,7 +49,7 @@ async function report(job, states, wordsOf) {
 }
 
 async function runJob([kind, job, name, ttl, count], signal) {
-  const options = { signal, ttlMs: Number(ttl) };
+  const options = { signal, ttlMs: Number(ttl), endsWithProcess };
   const run = (lease) => work(job, lease);
   const hostPorts = (instances) => instances.map((instance) => instance.hostPort);
   const address = (member) => member?.address ?? '-';
@@ -82,7 +86,7 @@ function check(lease, busyMs) {
   for (const end = performance.now() + busyMs; performance.now() < end;);
   try {
     lease.check();
-    return 'held';
+    return lease.watched ? 'watched' : 'held';
   } catch {
     return 'lost';
   }
@@ -95,6 +99,16 @@ function obey(words) {
   if (command === 'return') return found.finish(last);
   if (command === 'check') return say('answer', check(found.lease, Number(last)));
   if (command === 'shard-of') return say('answer', rollcall.shardOf(first, Number(second)));
+  if (command === 'child') return say('answer', spawn('sleep', ['600'], { stdio: 'ignore' }).pid);
+  if (command === 'witness') {
+    endsWithProcess = true;
+    return say('answer ok');
+  }
+  if (command === 'collect') {
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')();
+    return say('answer ok');
+  }
   if (command === 'sleep' || command === 'set-clock') {
     wallShift += Number(first);
     return say('answer ok');
@@ -108,7 +122,7 @@ function obey(words) {
 }
 
 let isClosed = false;
-say('ready hold bell batches tls shard-of clock discovery');
+say('ready hold bell batches tls shard-of clock discovery witness');
 for await (const line of createInterface({ input: process.stdin })) {
   isClosed ||= line.startsWith('close ');
   obey(line.split(' '));
