@@ -38,8 +38,8 @@ final class Agent {
 
   /** As the user has written it. */
   final String name;
+  final Address address;
 
-  private final Address address;
   private final Credentials credentials;
   private final Threads threads;
   /** Whether any agent of this client has ever answered. */

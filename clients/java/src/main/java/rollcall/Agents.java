@@ -40,13 +40,21 @@ final class Agents {
 
   /** Moves on if this is the current agent, and there is another. */
   void leave(Agent failed) {
+    move(failed, (all.indexOf(failed) + 1) % all.size());
+  }
+
+  void returnToFirst() {
+    move(current(), 0);
+  }
+
+  private void move(Agent from, int to) {
     synchronized (this) {
-      if (all.size() == 1 || current() != failed) {
+      if (current() != from || current == to) {
         return;
       }
-      current = (current + 1) % all.size();
+      current = to;
     }
-    failed.disconnect();
+    from.disconnect();
     onMove.run();
   }
 }

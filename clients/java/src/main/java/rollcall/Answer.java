@@ -13,7 +13,7 @@ interface Answer {
 
   /** Its times are in nanoseconds. */
   record Renewal(String ticket, long valid, long again, List<Grant> grants, String leader,
-      boolean isLeaderPlain) implements Answer {}
+      boolean isLeaderPlain, boolean isWatched) implements Answer {}
 
   record Ended(String message) implements Answer {}
 
@@ -36,6 +36,7 @@ interface Answer {
     return new Renewal(answer.required("ticket").asText(),
         Moment.fromMillis(answer.required("valid_ms").asLong()),
         Moment.fromMillis(Math.max(1, answer.required("again_ms").asLong())), grants,
-        answer.path("leader").asText("another process"), answer.path("leader_plain").asBoolean());
+        answer.path("leader").asText("another process"), answer.path("leader_plain").asBoolean(),
+        answer.path("watched").asBoolean());
   }
 }

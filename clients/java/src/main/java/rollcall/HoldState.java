@@ -40,6 +40,7 @@ final class HoldState {
   Supplier<RollcallException> verdict;
   /** All work has returned, and no more will start. */
   volatile boolean isEnding;
+  boolean isWatched;
 
   private final Function<Grant, Lease> start;
   /** Whether an id is that of a hold of this client whose work has returned. */
@@ -187,6 +188,7 @@ final class HoldState {
 
   private Failure onFailure(boolean wasEnd, Failure failure, Moment now) {
     mayHaveJoined |= failure.kind == Failure.Kind.UNAVAILABLE && !failure.isUnsent;
+    isWatched = false;
     Failure round = tried.add(failure);
     lastFailure = round == null ? failure : round;
     if (round == null) {
@@ -212,6 +214,7 @@ final class HoldState {
   private void onRenewal(Answer.Renewal answer, Moment sent, Moment now) {
     lastFailure = null;
     terms.wasAccepted().set(true);
+    isWatched = answer.isWatched();
     ticket = answer.ticket(); // (1)
     deadline = sent.plus(answer.valid()); // (2)
     // Holds that are due at about the same time share a request, because the time is rounded down.

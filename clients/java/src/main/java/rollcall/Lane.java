@@ -23,7 +23,7 @@ final class Lane {
   /** Renewals are kept apart from the calls that wait for a disk. */
   enum Kind { JOINS, RELEASES, RENEWALS }
 
-  private record Entry(Hold hold, String call) {}
+  private record Entry(Hold hold, String call, boolean wantsWitness) {}
 
   private static final int CALLS_MAX = 256;
 
@@ -93,23 +93,33 @@ final class Lane {
       }
       ObjectNode call = hold.takeCall(kind);
       if (call != null) {
+        boolean wantsWitness = hold.state.terms.wantsWitness() && !call.has("end");
+        if (wantsWitness && session.witness.isAt(agent)) {
+          call.put("watch", true);
+        }
         String text = call.toString();
         size += Json.bytesOf(text) + 1;
         if (size > Checks.REQUEST_BYTES_MAX && !batch.isEmpty()) {
           break;
         }
-        batch.add(new Entry(hold, text));
+        batch.add(new Entry(hold, text, wantsWitness));
       }
       waiting.remove();
     }
     return batch;
   }
 
+  /** The agent has chosen the id, which has only letters and digits. */
+  private static String field(String name, String id) {
+    return id.isEmpty() ? "" : "\"" + name + "\":\"" + id + "\",";
+  }
+
   private List<Answer> exchange(Agent agent, List<Entry> batch) {
     long timeout = session.timeout();
     String bell = session.feed.bellAt(agent);
+    String witnessId = session.witness.idAt(agent);
     String body = batch.stream().map(Entry::call).collect(Collectors.joining(",",
-        (bell.isEmpty() ? "{" : "{\"bell\":\"" + bell + "\",") + "\"calls\":[", "]}"));
+        "{" + field("bell", bell) + field("witness", witnessId) + "\"calls\":[", "]}"));
     String path = "/v1/leases?timeout=" + Json.text(Duration.ofNanos(timeout));
     try {
       return agent.ask(new Agent.Request("POST", path, body, timeout * 9 / 8), reply -> {
@@ -121,6 +131,10 @@ final class Lane {
             .mapToObj(i -> Answer.of(agent.name, sent.required(i))).toList();
         if (hasFailure(answers, Failure::lacksMajority)) {
           reply.reconnect().run();
+        }
+        if (batch.stream().anyMatch(Entry::wantsWitness)
+            && answers.stream().anyMatch(Answer.Renewal.class::isInstance)) {
+          session.witness.onReply(agent, witnessId, reply.body().path("offer").path("id").asText());
         }
         return answers;
       });

@@ -89,6 +89,16 @@ public class Lease {
     return stopped.thenRunAsync(() -> {});
   }
 
+  /**
+   * Whether the agent would end the lease at once if this process died now. That begins a moment
+   * after the first lease; see {@link LeaseOptions#endsWithProcess}.
+   */
+  public boolean isWatched() {
+    synchronized (hold) {
+      return loss() == null && hold.state.isWatched;
+    }
+  }
+
   /** Why the lease is lost, or null. */
   String loss() {
     synchronized (hold) {

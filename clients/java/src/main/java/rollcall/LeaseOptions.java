@@ -11,6 +11,7 @@ import java.util.Map;
 public final class LeaseOptions {
   final ObjectNode member = Json.object();
   Duration ttl = Checks.DEFAULT_TTL;
+  boolean endsWithProcess = Witness.IS_DEFAULT;
 
   /** Has the defaults. */
   public LeaseOptions() {}
@@ -21,6 +22,16 @@ public final class LeaseOptions {
    */
   public LeaseOptions ttl(Duration length) {
     ttl = Checks.ttl(length);
+    return this;
+  }
+
+  /**
+   * Says that no work goes on after this process has died, neither in a child nor in a database.
+   * The first agent, if it is a {@code unix:PATH} on Linux, then ends the lease as soon as the
+   * process dies. The default is true only in process 1 of a container, whose children die with it.
+   */
+  public LeaseOptions endsWithProcess(boolean ends) {
+    endsWithProcess = ends;
     return this;
   }
 

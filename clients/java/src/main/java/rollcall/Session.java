@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
-/** The holds of a client, and the agents, threads, lanes and feed that they share. */
+/** The holds of a client, and the agents, threads, lanes, feed and witness that they share. */
 final class Session {
   /** One attempt of a lookup or a registration. */
   interface Attempt<T> {
@@ -27,6 +27,7 @@ final class Session {
   final Log log = new Log(threads);
   final Feed feed = new Feed(this);
   final Agents agents;
+  final Witness witness;
   final Map<Lane.Kind, Lane> lanes = new EnumMap<>(Lane.Kind.class);
   final Map<String, Hold> holds = new ConcurrentHashMap<>();
 
@@ -35,6 +36,7 @@ final class Session {
 
   Session(ClientOptions options) {
     agents = new Agents(options, threads, feed::onMove);
+    witness = new Witness(this);
     for (Lane.Kind kind : Lane.Kind.values()) {
       lanes.put(kind, new Lane(this, kind));
     }
@@ -119,6 +121,7 @@ final class Session {
       wasInterrupted = true;
     }
     List<Hold> left = List.copyOf(holds.values());
+    witness.close();
     threads.close();
     left.forEach(Hold::onClosed);
     agents.all.forEach(Agent::disconnect);

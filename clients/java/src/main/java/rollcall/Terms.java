@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param wasAccepted an agent has given one of the holds a ticket
  */
 record Terms(String group, long ttl, boolean hasShards, JsonNode member, long giveUpAt,
-    AtomicBoolean wasAccepted) {
+    boolean wantsWitness, AtomicBoolean wasAccepted) {
   static Terms of(String group, LeaseOptions options, int shards, long giveUpAt) {
     ObjectNode member = options.member.deepCopy().put("ttl", Json.text(options.ttl));
     if (shards > 0) {
@@ -23,6 +23,6 @@ record Terms(String group, long ttl, boolean hasShards, JsonNode member, long gi
     }
     Checks.body("address and meta", member);
     return new Terms(Checks.name(group), options.ttl.toNanos(), shards > 0, member, giveUpAt,
-        new AtomicBoolean());
+        options.endsWithProcess, new AtomicBoolean());
   }
 }

@@ -6,6 +6,7 @@ package rollcall;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -32,12 +33,13 @@ final class Driver {
   private final Map<String, Thread> threads = new ConcurrentHashMap<>();
   private final Map<String, Running> works = new ConcurrentHashMap<>();
   private boolean isClosed;
+  private volatile boolean endsWithProcess;
 
   private Driver() {}
 
   public static void main(String[] arguments) throws IOException {
     Driver driver = new Driver();
-    System.out.println("ready hold bell batches tls shard-of clock discovery");
+    System.out.println("ready hold bell batches tls shard-of clock discovery witness");
     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines()
         .forEach(line -> driver.obey(List.of(line.split(" "))));
     if (!driver.isClosed) {
@@ -51,6 +53,15 @@ final class Driver {
       case "return" -> workOf(words).outcome().complete(words.get(4));
       case "check" -> answer(check(workOf(words).lease(), Long.parseLong(words.get(4))));
       case "shard-of" -> answer(ShardMap.shardOf(words.get(1), Integer.parseInt(words.get(2))));
+      case "child" -> answer(startChild());
+      case "witness" -> {
+        endsWithProcess = true;
+        answer("ok");
+      }
+      case "collect" -> {
+        System.gc();
+        answer("ok");
+      }
       case "sleep", "set-clock" -> {
         Moment.wallShift += Moment.fromMillis(Long.parseLong(words.get(1)));
         answer("ok");
@@ -61,6 +72,14 @@ final class Driver {
         threads.put(words.get(1), thread);
         thread.start();
       }
+    }
+  }
+
+  private static long startChild() {
+    try {
+      return new ProcessBuilder("sleep", "600").start().pid();
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
     }
   }
 
@@ -82,7 +101,7 @@ final class Driver {
     }
     try {
       lease.check();
-      return "held";
+      return lease.isWatched() ? "watched" : "held";
     } catch (LostException lost) {
       return "lost";
     }
@@ -118,6 +137,9 @@ final class Driver {
   private void runWithTtl(String kind, String job, String name, Duration ttl, int count)
       throws InterruptedException, ExecutionException {
     LeaseOptions options = new LeaseOptions().ttl(ttl);
+    if (endsWithProcess) {
+      options.endsWithProcess(true);
+    }
     Work work = lease -> work(job, lease);
     switch (kind) {
       case "lock" -> workUnder(job, client.lock(name, options.limit(count)));
