@@ -10,6 +10,7 @@ import contextlib
 import os
 import pathlib
 import re
+import shutil
 import signal
 import socket
 import ssl
@@ -20,6 +21,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "clients/co
 
 import run  # noqa: E402
 from cases.discovery import listen, serve  # noqa: E402
+from cases.real import QUIET_SECONDS, RELAY, successor_of, watched_leader  # noqa: E402
 from expectations import expect, until  # noqa: E402
 from misbehaviour import fail_calls, fail_request, page  # noqa: E402
 from real_agents import Cluster  # noqa: E402
@@ -304,6 +306,76 @@ async def a_thousand_watches_share_their_connections(stage):
     for watch in watches:
         watch.cancel()
     await until(lambda: link.connections <= 1, "the stream is closed when nothing needs it")
+
+
+@case
+async def a_child_that_closes_its_descriptors_keeps_the_lease(stage):
+    """So do ssh and sudo. That is why an inherited pipe does not make a witness the default."""
+    cluster = await Cluster.start(stage)
+    shim, closed = stage.directory / "sleep", stage.directory / "closed"
+    shim.write_text(f"#!{sys.executable}\nimport os\nos.closerange(3, 1024)\nos.mkdir('{closed}')\n"
+                    f"os.execv('{shutil.which('sleep')}', ['sleep', '600'])\n")
+    shim.chmod(0o755)
+    driver = await cluster.driver(f"unix:{cluster.agents[0].socket}",
+                                  PATH=f"{stage.directory}:{os.environ['PATH']}")
+    successor = await successor_of(cluster, await driver.job("lead", "scheduler").started())
+    await driver.ask("child")
+    await until(closed.exists, "the child has closed its descriptors")
+    driver.signal(signal.SIGKILL)
+    await asyncio.sleep(QUIET_SECONDS)
+    expect(not successor.works, "the successor works beside a child of the killed leader")
+
+
+@case
+async def the_client_returns_to_its_witness(stage):
+    cluster = await Cluster.start(stage, 3)
+    remote, _, local = cluster.agents
+    local.kill()
+    driver = await cluster.driver(f"unix:{local.socket}", remote.http)
+    await driver.ask("witness")
+    work = await driver.job("lead", "scheduler", ttl=3600).started()
+    local.start()
+    await work.watched()
+    successor = await successor_of(cluster, work)
+    driver.signal(signal.SIGKILL)
+    await successor.started()
+
+
+@case
+async def a_missing_witness_is_explained_once(stage):
+    """The relay passes on no descriptors, and the agent's pipes are not in its directory."""
+    cluster = await Cluster.start(stage)
+    path = stage.directory / "relay.sock"
+    agent, = cluster.agents
+    relay = subprocess.Popen([sys.executable, "-B", RELAY, path, f"unix:{agent.socket}"])
+    stage.callback(relay.wait)
+    stage.callback(relay.kill)
+    await until(path.exists, "the relay listens")
+    driver = await cluster.driver(f"unix:{path}")
+    await driver.ask("witness")
+    work = await driver.job("lead", "scheduler").started()
+    await warning(stage, "this process has no witness")
+    await asyncio.sleep(3)  # until after the second attempt
+    expect(await work.check() and not work.is_watched, f"{work} is lost or watched")
+    expect(sum("has no witness" in line for line in stage.log_lines()) == 1, "it warns again")
+
+
+@case
+async def a_new_witness_takes_no_further_pipe(stage):
+    cluster = await Cluster.start(stage)
+    agent, = cluster.agents
+    driver, _ = await watched_leader(cluster)
+    leader, = await members_of(cluster, "scheduler")
+    pid = re.search(r"-(\d+)-[\da-f]{8,}[\da-f-]*$", leader["id"])[1]
+
+    def pipes():
+        return sum(path.is_fifo() for path in pathlib.Path(f"/proc/{pid}/fd").iterdir())
+
+    before = pipes()
+    agent.kill()
+    agent.start()
+    await (await driver.job("lock", "report").started()).watched()
+    expect(pipes() == before, f"the client had {before} pipes, and now has {pipes()}")
 
 
 if __name__ == "__main__":
