@@ -19,15 +19,20 @@ spec:
       # Kubernetes would set variables that begin with ROLLCALL_, as the agent's settings do.
       enableServiceLinks: false
       containers:
-        # The libraries and the command find the agent at 127.0.0.1:7480, and need no token.
+        # The agent needs no token, and also answers at 127.0.0.1:7480.
         - name: app
           image: my-app:1
+          # Only over this socket can the agent see a program in Java or Node die.
+          env:
+            - {name: ROLLCALL_HTTP, value: "unix:/run/rollcall/http.sock"}
+          volumeMounts:
+            - {name: rollcall-socket, mountPath: /run/rollcall, readOnly: true}
       initContainers:
         - name: rollcall
           image: rollcall:0.4.0
           # This makes it a sidecar, which starts before the application and stops after it.
           restartPolicy: Always
-          args: [agent, --join=rollcall, --vote=never]
+          args: [agent, --join=rollcall, --vote=never, --http-socket=/run/rollcall/http.sock]
           env:
             - name: ROLLCALL_KEY
               valueFrom:
@@ -59,7 +64,10 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           volumeMounts:
             - {name: rollcall, mountPath: /var/lib/rollcall}
+            - {name: rollcall-socket, mountPath: /run/rollcall}
       volumes:
         # Registered services survive a restart of the sidecar, and end with the pod.
         - name: rollcall
           emptyDir: {}
+        - name: rollcall-socket
+          emptyDir: {medium: Memory}
