@@ -44,12 +44,16 @@ def socket_of(machine: Machine) -> pathlib.Path:
 def restart_agent(machine: Machine, setup: str) -> None:
     machine.stop()
     words = ["agent", "--config", machine.directory / "rollcall.yaml"]
-    if setup == "sidecar":
-        machine.agent = Container(machine.rig, [ROLLCALL, *words], {},
-                                  volumes=[machine.directory], user=os.getuid())
-    else:
+    volumes = [machine.directory]
+    if setup != "sidecar":
         socket_of(machine).parent.mkdir()
-        machine.agent = machine.rig.run(PROGRAM, *words, "--http-socket", socket_of(machine))
+        words += ["--http-socket", socket_of(machine)]
+        volumes.append(socket_of(machine).parent)
+    if setup.startswith("sidecar"):
+        machine.agent = Container(machine.rig, [ROLLCALL, *words], {}, volumes=volumes,
+                                  user=os.getuid())
+    else:
+        machine.agent = machine.rig.run(PROGRAM, *words)
     machine.client()
     eventually(lambda: len(machine.ask("GET", "/v1/status")[1]["agreement"]["voters"]) == 3)
 

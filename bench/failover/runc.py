@@ -34,8 +34,8 @@ class Container(Program):
     """It shares this process's network, or has its own, in which nothing can be reached."""
 
     def __init__(self, rig: Rig, words: Sequence[object], variables: Mapping[str, str], *,
-                 volumes: Sequence[pathlib.Path] = (), has_own_network: bool = False,
-                 user: int = NOBODY) -> None:
+                 volumes: Sequence[pathlib.Path] = (), files: Sequence[pathlib.Path] = (),
+                 has_own_network: bool = False, user: int = NOBODY) -> None:
         self._bundle = pathlib.Path(tempfile.mkdtemp(prefix="rollcall-bench-", dir=rig.directory))
         self._runc = ["runc", "--root", str(rig.directory / "runc")]
         (self._bundle / "rootfs").mkdir()
@@ -47,6 +47,7 @@ class Container(Program):
             terminal=False, args=[str(word) for word in words], user={"uid": user, "gid": user},
             env=[f"{name}={value}" for name, value in {**VARIABLES, **variables}.items()])
         spec["mounts"] += [mount(source, path, "ro") for path, source in IMAGE.items()]
+        spec["mounts"] += [mount(path, path, "ro") for path in files]
         spec["mounts"] += [mount(path, path, "rw") for path in volumes]
         if not has_own_network:
             spec["linux"]["namespaces"].remove({"type": "network"})

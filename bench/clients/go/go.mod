@@ -1,0 +1,7 @@
+module rollcall.example/bench
+
+go 1.23
+
+require rollcall.example/rollcall v0.4.0
+
+replace rollcall.example/rollcall => ../../../clients/go
