@@ -91,6 +91,26 @@ void AgreementFront::end_lease(const consensus::Removal& removal, Instant now,
   removals_.start(next_token(), request, {*agreement_, now, effects});
 }
 
+void AgreementFront::end_leases(std::vector<registry::MemberName> holders, Instant now,
+                                consensus::AgreementEffects& effects) {
+  if (holders.empty()) return;
+  to_end_.push_front(std::move(holders));
+  end_next_lease({*agreement_, now, effects});  // the first never waits
+  end_waiting_leases({*agreement_, now, effects});
+}
+
+void AgreementFront::end_next_lease(const Removals::Step& step) {
+  std::vector<registry::MemberName> holders = std::move(to_end_.front());
+  to_end_.pop_front();
+  end_lease({std::move(holders.back()), registry::Cause::expired}, step.now, step.effects);
+  holders.pop_back();
+  if (!holders.empty()) to_end_.push_back(std::move(holders));
+}
+
+void AgreementFront::end_waiting_leases(const Removals::Step& step) {
+  while (!to_end_.empty() && removals_.count_without_caller() < ending_max) end_next_lease(step);
+}
+
 AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEffects& effects,
                                             std::size_t first) {
   const Removals::Step step{*agreement_, now, effects};
@@ -131,7 +151,9 @@ bool AgreementFront::consume(const consensus::AgreementEffect& effect, const Rem
     return true;
   }
   if (const auto* const answer = std::get_if<consensus::Answered>(&effect)) {
-    return removals_.consume(*answer, step);
+    if (!removals_.consume(*answer, step)) return false;
+    end_waiting_leases(step);
+    return true;
   }
   if (std::holds_alternative<consensus::BeginNewLife>(effect)) {
     return own_life_.is_nobody() || std::exchange(ended_life_, own_life_) == own_life_;

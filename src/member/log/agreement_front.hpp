@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <deque>
 #include <optional>
 #include <string>
 #include <vector>
@@ -68,6 +69,11 @@ class AgreementFront {
   /// Waits up to timeout_max for a majority. If this fails, the lease runs out.
   void end_lease(const consensus::Removal& removal, Instant now,
                  consensus::AgreementEffects& effects);
+  /// Ends the leases of one process that has died. Beyond `ending_max` at once, dead processes take
+  /// turns, so that one lease does not wait behind thousands of another process.
+  void end_leases(std::vector<registry::MemberName> holders, Instant now,
+                  consensus::AgreementEffects& effects);
+  static constexpr std::size_t ending_max = 1024;
 
   /// Goes through the effects from `first` on. It removes those that it handles, and may add
   /// others.
@@ -90,6 +96,8 @@ class AgreementFront {
   void ask_for_proof(const Removals::Step& step);
   /// Returns true if the driver must not see the effect.
   bool consume(const consensus::AgreementEffect& effect, const Removals::Step& step);
+  void end_next_lease(const Removals::Step& step);
+  void end_waiting_leases(const Removals::Step& step);
   News take_news();
   void judge_versions();
   [[nodiscard]] bool is_leader_outdated() const;
@@ -100,6 +108,7 @@ class AgreementFront {
   ReadGate gate_;
   StaleGuard stale_guard_;
   Removals removals_;
+  std::deque<std::vector<registry::MemberName>> to_end_;  // by process; none is empty
   VoterCountRequests voter_counts_;
   std::optional<consensus::RequestToken> proof_;  // the read that is to open the gate
   bool is_log_current_ = false;                   // by the engine's own account

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "member/log/agreement_front.hpp"
 
+#include <deque>
+
 #include <gtest/gtest.h>
 
 namespace rollcall::member {
@@ -116,6 +118,47 @@ TEST_F(AgreementFrontTest, RepeatsARemovalThatARenewalHasOvertaken) {
   commit(proposal());
 
   EXPECT_EQ(agreement_.registry().find_member({"db", "primary"}), nullptr);
+}
+
+TEST_F(AgreementFrontTest, TheLeasesOfDeadProcessesTakeTurnsAndAllEnd) {
+  const auto join = [this](const std::string& group) {
+    registry::Join action{.group = group, .member = {}};
+    action.member.id = "billing-7c9d8f6b5d-x2k4p";
+    action.member.ttl = std::chrono::seconds(10);
+    commit({{}, action});
+    return registry::MemberName{group, action.member.id};
+  };
+  hear_leader();
+  const std::vector few{join("scheduler"), join("reports")};
+  std::vector<registry::MemberName> many;
+  while (many.size() < 4 * AgreementFront::ending_max) {
+    many.push_back(join("orders/" + std::to_string(many.size())));
+  }
+  const auto count_left = [this](const std::vector<registry::MemberName>& holders) {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        holders, [this](const auto& one) { return agreement_.registry().find_member(one); }));
+  };
+  std::deque<registry::Command> proposed;
+  const auto commit_until = [&](const auto& is_done) {
+    while (true) {
+      for (const auto& effect : std::exchange(effects_, {})) {
+        const auto* const proposal = std::get_if<consensus::ProposeToLog>(&effect);
+        if (proposal) proposed.push_back(registry::decode_command(proposal->command).value());
+      }
+      if (proposed.empty() || is_done()) return;
+      commit(proposed.front());
+      proposed.pop_front();
+    }
+  };
+
+  front_.end_leases(many, {}, effects_);
+  front_.end_leases(few, {}, effects_);
+
+  commit_until([&] { return count_left(few) == 0; });
+  EXPECT_EQ(count_left(few), 0U);
+  EXPECT_GT(count_left(many), 2 * AgreementFront::ending_max);
+  commit_until([] { return false; });
+  EXPECT_EQ(count_left(many), 0U);
 }
 
 class StaleFrontTest : public AgreementFrontTest {

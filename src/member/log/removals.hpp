@@ -31,6 +31,7 @@ class Removals {
   /// Each returns true if the answer was only for this class.
   bool consume(const consensus::ReadAnswered& answer, const Step& step);
   bool consume(const consensus::Answered& answer, const Step& step);
+  [[nodiscard]] std::size_t count_without_caller() const { return without_caller_.size(); }
 
  private:
   std::map<consensus::RequestToken, Request> open_;

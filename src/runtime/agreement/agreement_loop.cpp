@@ -30,8 +30,7 @@ AgreementLoop::AgreementLoop(const AgreementSetup& setup)
       links_(room_->io, setup.links, *this),
       resolver_(room_->io),
       checks_(room_->io, resolver_, setup.seed, *this),
-      witness_(room_->io, setup.directory,
-               [this](const auto& holder) { end_lease({holder, registry::Cause::expired}); }),
+      witness_(room_->io, setup.directory, [this](const auto& holders) { end_leases(holders); }),
       setup_(setup),
       timer_(room_->io) {}
 
@@ -452,11 +451,22 @@ void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, 
 }
 
 void AgreementLoop::end_lease(const consensus::Removal& removal) {
-  const auto end = [this, removal, logs = ended_.size()](Standing standing) {
+  drive_in_this_log([this, removal](Instant now) { front_.end_lease(removal, now, effects_); });
+}
+
+/// One job takes them all, because the queue of jobs could not hold one for each.
+void AgreementLoop::end_leases(const TetherWitness::Holders& holders) {
+  drive_in_this_log([this, all = std::vector(holders.begin(), holders.end())](Instant now) mutable {
+    front_.end_leases(std::move(all), now, effects_);
+  });
+}
+
+void AgreementLoop::drive_in_this_log(std::function<void(Instant)> input) {
+  auto job = [this, input = std::move(input), logs = ended_.size()](Standing standing) {
     if (standing == Standing::closed || is_between_logs_ || logs != ended_.size()) return;
-    drive([&](Instant now) { front_.end_lease(removal, now, effects_); });
+    drive(std::cref(input));
   };
-  post(end, Priority::urgent);
+  post(std::move(job), Priority::urgent);
 }
 
 void AgreementLoop::report_lapse(const registry::MemberName& holder) {

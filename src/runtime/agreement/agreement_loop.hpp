@@ -237,6 +237,9 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void post_turn();
   template <class Input>
   void drive(Input input);
+  /// Later, and only if the log is still the present one.
+  void drive_in_this_log(std::function<void(Instant)> input);
+  void end_leases(const TetherWitness::Holders& holders);
   void take_turn();
   void take_round();
   void run_jobs();

@@ -52,7 +52,7 @@ bool LeaseWitness::watch(const registry::MemberName& holder, const member::Proce
                                           const boost::system::error_code& error) {
     if (error || weak.expired()) return;
     watches_.erase(holder);
-    on_ended_(holder);
+    on_ended_({holder});
   });
   return true;
 }
@@ -66,7 +66,7 @@ void LeaseWitness::set_own(const registry::MemberName& holder, bool ends_with_re
 
 void LeaseWitness::on_log(const consensus::LogId& log) {
   if (std::exchange(log_, log) != log && !own_.empty()) note_.note(log_, own_);
-  for (const registry::MemberName& holder : note_.take_earlier(log)) on_ended_(holder);
+  if (const auto earlier = note_.take_earlier(log); !earlier.empty()) on_ended_(earlier);
 }
 
 void LeaseWitness::forget_ended(const registry::Registry& registry, Instant now) {

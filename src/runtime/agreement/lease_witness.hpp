@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,7 +22,7 @@ namespace rollcall::runtime {
 /// Threads: the agreement's.
 class LeaseWitness {
  public:
-  using OnEnded = std::function<void(const registry::MemberName&)>;
+  using OnEnded = TetherWitness::OnEnded;
 
   LeaseWitness(boost::asio::io_context& io, const std::filesystem::path& directory,
                OnEnded on_ended)

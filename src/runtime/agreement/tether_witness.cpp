@@ -86,7 +86,7 @@ bool TetherWitness::watch(const registry::MemberName& holder, const WitnessedReq
   Process& process = *found->second;
   process.used_at = current_instant();
   if (process.descriptors.empty()) {
-    on_ended_(holder);  // it died while its request was under way
+    on_ended_({holder});  // it died while its request was under way
   } else {
     process.holders.insert(holder);
     process.has_held = true;
@@ -114,7 +114,7 @@ void TetherWitness::on_exit(const ProcessPtr& process) {
 
 void TetherWitness::on_work_ended(const ProcessPtr& process) {
   process->used_at = current_instant();
-  for (const registry::MemberName& holder : std::exchange(process->holders, {})) on_ended_(holder);
+  if (!process->holders.empty()) on_ended_(std::exchange(process->holders, {}));
   process->descriptors.clear();
 }
 

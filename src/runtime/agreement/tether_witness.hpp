@@ -39,7 +39,9 @@ struct WitnessedRequest {
 /// Threads: the agreement's.
 class TetherWitness {
  public:
-  using OnEnded = std::function<void(const registry::MemberName&)>;
+  using Holders = std::set<registry::MemberName>;
+  /// Gets leases of one process.
+  using OnEnded = std::function<void(const Holders&)>;
   static constexpr std::size_t unwatched_max = 1024;
 
   TetherWitness(boost::asio::io_context& io, OnEnded on_ended)
@@ -62,7 +64,7 @@ class TetherWitness {
   using Descriptor = boost::asio::posix::stream_descriptor;
   struct Process {
     std::vector<Descriptor> descriptors;  // as in add(); empty once all work has ended
-    std::set<registry::MemberName> holders;
+    Holders holders;
     Instant used_at;
     bool has_held = false;
   };

@@ -33,7 +33,7 @@ class TetherWitnessTest : public testing::Test {
   }
 
   boost::asio::io_context io_;
-  TetherWitness witness_{io_, [](const registry::MemberName&) {}};
+  TetherWitness witness_{io_, [](const TetherWitness::Holders&) {}};
 };
 
 // A client on another host never sends descriptors, however often it renews.
