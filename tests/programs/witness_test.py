@@ -266,6 +266,7 @@ class Witnesses(unittest.TestCase):
         holder = self.pipe_holder(*self.container("--net"))
         self.assertEqual(list(self.rig.directory.glob("*.pipe-*")), [])
         self.expect_kept()
+        self.assertNotIn("/v1/witnesses", self.here.agent.said())  # the audit log would show the id
         holder.end()
         eventually(lambda: self.other.ids(self.group) == [NEXT])
 

@@ -14,7 +14,8 @@ RouteAudit audit_of_route(const http::Route& route) {
   if (route.right == http::Right::open || (is_read && route.right != http::Right::operate) ||
       is_among(api::join_group, api::post_to_group, api::leave_group, api::renew_lease,
                api::call_leases, api::release_shards, api::change_watches, api::register_service,
-               api::report_service, api::open_serving, api::hold_service, api::release_service)) {
+               api::report_service, api::open_serving, api::hold_service, api::release_service,
+               api::make_witness_pipe)) {
     return RouteAudit::none;
   }
   if (is_among(api::send_event, api::send_query)) return RouteAudit::routine;

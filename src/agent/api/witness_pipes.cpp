@@ -76,7 +76,9 @@ std::expected<runtime::UniqueFd, Error> WitnessPipes::take(const std::string& of
   const auto found = std::ranges::find(waiting_, offer, &Pipe::offer);
   if (found == waiting_.end()) {
     return std::unexpected(invalid_option(
-        "descriptors", "send them with this request, or ask for a pipe shortly before it"));
+        "descriptors",
+        "none came with the request, and no pipe was asked for; a proxy before the agent's "
+        "socket may have dropped them"));
   }
   runtime::UniqueFd pipe = open_named_pipe(found->path);
   ::unlink(found->path.c_str());

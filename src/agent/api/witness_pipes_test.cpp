@@ -74,7 +74,7 @@ TEST_F(WitnessPipesTest, RefusesAPipeWithoutTheByte) {
   open_and_write(make("closed"), "1");
   for (const char* offer : {"silent", "closed"}) {
     EXPECT_THAT(pipes_->take(offer).error().message, HasSubstr("cannot read a byte"));
-    EXPECT_THAT(pipes_->take(offer).error().message, HasSubstr("ask for a pipe"));
+    EXPECT_THAT(pipes_->take(offer).error().message, HasSubstr("no pipe was asked for"));
   }
   EXPECT_EQ(files_beside_socket(), 0U);
 }
