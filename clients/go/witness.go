@@ -6,6 +6,7 @@ package rollcall
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"runtime"
 	"slices"
@@ -97,20 +98,26 @@ func (w *witness) accept(offer witnessOffer, pause time.Duration) {
 	w.mu.Lock()
 	w.id = offer.ID // also after an error, because only the answer may be lost
 	w.mu.Unlock()
-	if err != nil && w.session.ctx.Err() == nil {
+	if err != nil {
 		w.warnOnce(err)
 		sleep(w.session.ctx, pause)
 	}
 }
 
 func (w *witness) returnToFirst(pause time.Duration) {
+	if pause > 2*witnessPauseMin {
+		w.warnOnce(fmt.Errorf("the agent at %s is ready, but keeps failing or refusing the calls "+
+			"of this client; its log says why", w.first.name))
+	}
 	probe := request{pool: otherPool, method: http.MethodGet, path: "/readyz?for=serving",
 		timeout: witnessTimeout}
 	for ; sleep(w.session.ctx, pause) && len(w.holds()) > 0; pause = witnessPauseMin {
-		if w.first.ask(w.session.ctx, probe, json.Valid) == nil {
+		failed := w.first.ask(w.session.ctx, probe, json.Valid)
+		if failed == nil {
 			w.session.agents.returnToFirst()
 			return
 		}
+		w.warnOnce(errors.New(failed.message))
 	}
 }
 
@@ -123,7 +130,7 @@ func (w *witness) holds() []*hold {
 func (w *witness) warnOnce(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.hasWarned {
+	if !w.hasWarned && w.session.ctx.Err() == nil {
 		w.hasWarned = true
 		go w.session.log.warn("this process has no witness, so after a crash its successor waits "+
 			"for the ttl", "error", err.Error())

@@ -334,11 +334,27 @@ async def the_client_returns_to_its_witness(stage):
     driver = await cluster.driver(f"unix:{local.socket}", remote.http)
     await driver.ask("witness")
     work = await driver.job("lead", "scheduler", ttl=3600).started()
+    await warning(stage, "this process has no witness", f"cannot connect to unix:{local.socket}")
     local.start()
     await work.watched()
     successor = await successor_of(cluster, work)
     driver.signal(signal.SIGKILL)
     await successor.started()
+
+
+@case
+async def a_witness_that_refuses_the_token_is_named(stage):
+    cluster = await Cluster.start(stage, 3)
+    token, line = subprocess.check_output([cluster.program, "token", "create", "write"],
+                                          text=True).splitlines()
+    local, remote = f"unix:{cluster.agents[2].socket}", cluster.agents[0]
+    with (remote.directory / "tokens").open("a") as tokens:
+        print(line, file=tokens)
+    driver = await cluster.driver(local, remote.http, ROLLCALL_TOKEN=token)
+    await driver.ask("witness")
+    work = await driver.job("lead", "scheduler").started()
+    await warning(stage, "this process has no witness", f"{local} is ready, but")
+    expect(await work.check(), f"{work} has lost its lease")
 
 
 @case

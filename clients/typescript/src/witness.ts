@@ -8,7 +8,8 @@ import type { Session } from './session.js';
 import { sleep } from './time.js';
 import { WitnessPipe } from './witness_pipe.js';
 
-const TIMEOUT_MS = 2000;
+/** A request takes several turns of the event loop, each of which the work may block. */
+const TIMEOUT_MS = 20_000;
 /** The pause before the next attempt doubles until the first agent watches the leases. */
 const [PAUSE_MIN_MS, PAUSE_MAX_MS] = [2000, 60_000];
 
@@ -78,20 +79,27 @@ export class Witness {
       await this.#ask('PUT', path).finally(() => (this.#id = offer));
       this.#first.disconnect('other');
     } catch (error) {
-      if (signal.aborted) return;
-      const hint = error instanceof Failure ? '' : "; mount the socket's whole directory";
+      const hint =
+        error instanceof Failure ? '' : "; mount the socket's whole directory, and use no proxy";
       this.#warnOnce(messageOf(error) + hint);
       await sleep(pauseMs, signal);
     }
   }
 
   async #returnToFirst(pauseMs: number): Promise<void> {
+    if (pauseMs > 2 * PAUSE_MIN_MS) {
+      const what = 'is ready, but keeps failing or refusing the calls of this client';
+      this.#warnOnce(`the agent at ${this.#first.name} ${what}; its log says why`);
+    }
     for (let ms = pauseMs; await sleep(ms, this.session.signal); ms = PAUSE_MIN_MS) {
       if (this.#holds().length === 0) return;
-      const ready = await this.#ask('GET', '/readyz?for=serving').catch(() => undefined);
-      if (ready === undefined) continue;
-      this.session.agents.returnToFirst();
-      return;
+      try {
+        await this.#ask('GET', '/readyz?for=serving');
+        this.session.agents.returnToFirst();
+        return;
+      } catch (failure) {
+        this.#warnOnce(messageOf(failure));
+      }
     }
   }
 
@@ -107,7 +115,7 @@ export class Witness {
   }
 
   #warnOnce(why: string): void {
-    if (this.#hasWarned) return;
+    if (this.#hasWarned || this.session.signal.aborted) return;
     this.#hasWarned = true;
     this.session.logger.warn(
       `this process has no witness, so after a crash its successor waits for the ttl: ${why}`,

@@ -52,6 +52,10 @@ final class Witness {
     if (!isPossible) {
       warnOnce("it needs Linux, and unix:PATH of the local agent's http-socket as its first agent");
     } else if (agent != first) {
+      if (pause > 2 * PAUSE_MIN) {
+        warnOnce("the agent at " + first.name + " is ready, but keeps failing or refusing the "
+            + "calls of this client; its log says why");
+      }
       start(delay -> session.threads.executeAfter(delay, this::returnToFirst));
     } else if (offer.isEmpty()) {
       pause = PAUSE_MIN;
@@ -92,7 +96,7 @@ final class Witness {
       finish();
     } catch (Failure | IOException | RuntimeException error) {
       warnOnce(error instanceof Failure ? error.getMessage()
-          : error + "; mount the socket's whole directory");
+          : error + "; mount the socket's whole directory, and use no proxy");
       session.threads.executeAfter(pauseAfterFailure, this::finish);
     }
   }
@@ -105,6 +109,7 @@ final class Witness {
       }
       finish();
     } catch (Failure notReady) {
+      warnOnce(notReady.getMessage());
       session.threads.executeAfter(PAUSE_MIN, this::returnToFirst);
     }
   }
