@@ -266,7 +266,7 @@ class Witnesses(unittest.TestCase):
         holder = self.pipe_holder(*self.container("--net"))
         self.assertEqual(list(self.rig.directory.glob("*.pipe-*")), [])
         self.expect_kept()
-        self.assertNotIn("/v1/witnesses", self.here.agent.said())  # the audit log would show the id
+        self.assertNotRegex(self.here.agent.said(), r"/v1/witnesses/\w")  # an offer's id is secret
         holder.end()
         eventually(lambda: self.other.ids(self.group) == [NEXT])
 

@@ -34,10 +34,14 @@ void add_token_list(LogFields& fields, const char* name, const std::vector<Share
   fields[name] = std::move(text);
 }
 
-/// Clients of Consul put their token into the query, and some into the path.
+/// Clients of Consul put their token into the query, and some into the path. The id of a witness's
+/// offer is a secret too, because the abstract socket accepts it without a token.
 std::string request_without_secrets(const http::Request& request) {
   constexpr std::size_t secret_bytes_min = 8;
-  std::string text = request.method + " " + request.raw_path;
+  constexpr std::string_view witnesses = "/v1/witnesses/";
+  const bool names_offer = request.raw_path.starts_with(witnesses);
+  std::string text =
+      request.method + " " + (names_offer ? std::string(witnesses) + "..." : request.raw_path);
   const std::string_view secret = TokenGate::shown_token(request);
   if (const std::size_t at = text.find(secret);
       secret.size() >= secret_bytes_min && at != std::string::npos) {

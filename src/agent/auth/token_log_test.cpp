@@ -67,5 +67,13 @@ TEST_F(TokenLogTest, HidesTokensInThePath) {
                                            testing::EndsWith("/info/rollcall_...\"")));
 }
 
+TEST_F(TokenLogTest, HidesTheIdOfAWitnessOffer) {
+  refuse("guess", Instant{}, "/v1/witnesses/3jpxijjpabeeeagcfizf2uuav");
+  refuse("guess", Instant{}, "/v1/witnesses/3jpxijjpabeeeagcfizf2uuav/pipe");
+
+  EXPECT_THAT(lines_, testing::AllOf(testing::SizeIs(2),
+                                     testing::Each(testing::EndsWith("/v1/witnesses/...\""))));
+}
+
 }  // namespace
 }  // namespace rollcall::agent
