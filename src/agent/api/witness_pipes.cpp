@@ -60,7 +60,7 @@ std::expected<std::string, Error> WitnessPipes::make(const std::string& offer, I
          (waiting_.size() == count_max || now - waiting_.front().made_at >= wait_max)) {
     remove_oldest();
   }
-  const std::string name = name_prefix() + random_word();
+  std::string name = name_prefix() + random_word();
   const fs::path path = socket_.parent_path() / name;
   if (!create_named_pipe(path, socket_)) {
     const std::string why = std::generic_category().message(errno);
