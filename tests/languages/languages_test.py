@@ -21,7 +21,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "clients/co
 
 import run  # noqa: E402
 from cases.discovery import listen, serve  # noqa: E402
-from cases.real import QUIET_SECONDS, RELAY, successor_of, watched_leader  # noqa: E402
+from cases.real import (  # noqa: E402
+    QUIET_SECONDS, leader_behind_relay, successor_of, watched_leader)
 from expectations import expect, until  # noqa: E402
 from misbehaviour import fail_calls, fail_request, page  # noqa: E402
 from real_agents import Cluster  # noqa: E402
@@ -361,15 +362,7 @@ async def a_witness_that_refuses_the_token_is_named(stage):
 async def a_missing_witness_is_explained_once(stage):
     """The relay passes on no descriptors, and the agent's pipes are not in its directory."""
     cluster = await Cluster.start(stage)
-    path = stage.directory / "relay.sock"
-    agent, = cluster.agents
-    relay = subprocess.Popen([sys.executable, "-B", RELAY, path, f"unix:{agent.socket}"])
-    stage.callback(relay.wait)
-    stage.callback(relay.kill)
-    await until(path.exists, "the relay listens")
-    driver = await cluster.driver(f"unix:{path}")
-    await driver.ask("witness")
-    work = await driver.job("lead", "scheduler").started()
+    _, _, work = await leader_behind_relay(cluster, stage.directory / "relay.sock")
     await warning(stage, "this process has no witness")
     await asyncio.sleep(3)  # until after the second attempt
     expect(await work.check() and not work.is_watched, f"{work} is lost or watched")

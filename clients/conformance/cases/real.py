@@ -34,6 +34,19 @@ async def watched_leader(cluster: Cluster, asks: bool = True,
     return driver, work
 
 
+async def leader_behind_relay(
+        cluster: Cluster, path: pathlib.Path) -> "tuple[subprocess.Popen[bytes], Driver, Work]":
+    """The leader asks for a witness. The relay listens at `path`, and passes on no descriptors."""
+    relay = subprocess.Popen([sys.executable, "-B", RELAY, path,
+                              f"unix:{cluster.agents[0].socket}"])
+    cluster.stage.callback(relay.wait)
+    cluster.stage.callback(relay.kill)
+    await until(path.exists, "the relay listens")
+    driver = await cluster.driver(f"unix:{path}")
+    await driver.ask("witness")
+    return relay, driver, await driver.job("lead", "scheduler").started()
+
+
 async def successor_of(cluster: Cluster, work: Work) -> Job:
     return (await cluster.driver()).job("lead", work.job.group)
 
@@ -171,13 +184,7 @@ async def neither_a_relay_nor_a_collection_ends_the_lease(stage: Stage) -> None:
     cluster = await Cluster.start(stage)
     agent, = cluster.agents
     path = agent.socket.with_name("relay.sock")  # where the client also finds the agent's pipes
-    relay = subprocess.Popen([sys.executable, "-B", RELAY, path, f"unix:{agent.socket}"])
-    stage.callback(relay.wait)
-    stage.callback(relay.kill)
-    await until(path.exists, "the relay listens")
-    driver = await cluster.driver(f"unix:{path}")
-    await driver.ask("witness")
-    work = await driver.job("lead", "scheduler").started()
+    relay, driver, work = await leader_behind_relay(cluster, path)
     successor = await successor_of(cluster, work)
     # Behind a relay, a client may rightly go without a witness.
     end = now() + QUIET_SECONDS
