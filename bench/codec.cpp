@@ -15,9 +15,9 @@
 #include <benchmark/benchmark.h>
 
 #include "base/prng.hpp"
-#include "wire/datagram.hpp"
-#include "wire/stream.hpp"
-#include "wire/tags.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/stream.hpp"
+#include "protocol/wire/tags.hpp"
 
 namespace rollcall::wire {
 namespace {

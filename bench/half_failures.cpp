@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "sim/agreement/hard_life.hpp"
+#include "lab/sim/agreement/hard_life.hpp"
 
 int main(int argc, char** argv) {
   using namespace rollcall;

@@ -21,7 +21,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "runtime/agreement/voters_log_rig_test.hpp"
+#include "embedded/runtime/agreement/voters_log_rig_test.hpp"
 
 namespace rollcall::runtime {
 namespace {

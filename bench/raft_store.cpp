@@ -17,7 +17,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "runtime/storage/raft_writer.hpp"
+#include "embedded/runtime/storage/raft_writer.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "lab/sim/cluster.hpp"
 #include "member_counts.hpp"
-#include "sim/cluster.hpp"
 
 namespace rollcall::sim {
 namespace {

@@ -13,9 +13,9 @@
 #include <sys/resource.h>
 
 #include "base/samples.hpp"
+#include "lab/sim/checkers.hpp"
+#include "lab/sim/world.hpp"
 #include "member_counts.hpp"
-#include "sim/checkers.hpp"
-#include "sim/world.hpp"
 
 namespace rollcall::sim {
 namespace {

@@ -34,12 +34,12 @@
 #include <unistd.h>
 
 #include "base/check.hpp"
+#include "embedded/runtime/network/bound_sockets.hpp"
+#include "embedded/runtime/network/datagram_batch.hpp"
+#include "embedded/runtime/network/loop.hpp"
+#include "protocol/seal/datagram_seal.hpp"
+#include "protocol/wire/datagram.hpp"
 #include "rollcall/rollcall.hpp"
-#include "runtime/network/bound_sockets.hpp"
-#include "runtime/network/datagram_batch.hpp"
-#include "runtime/network/loop.hpp"
-#include "seal/datagram_seal.hpp"
-#include "wire/datagram.hpp"
 
 namespace {
 

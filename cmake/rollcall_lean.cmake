@@ -5,7 +5,7 @@
 
 # OpenSSL is loaded by the agent that needs TLS, not by every agent at start.
 if(TARGET rollcall)
-  set(openssl_on_demand src/io/tls/openssl_on_demand.cpp)
+  set(openssl_on_demand src/system/io/tls/openssl_on_demand.cpp)
   target_sources(rollcall PRIVATE "${openssl_on_demand}")
   # Hidden, so that the library that is loaded goes on calling its own functions.
   set_source_files_properties("${openssl_on_demand}" PROPERTIES

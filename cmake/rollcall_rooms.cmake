@@ -1,22 +1,30 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# rollcall_room(NAME [DEPENDS room…] [LINKS target…] [PCH standard|json|asio])
+# rollcall_room(FOLDER [AS name] [WITHOUT folder…] [DEPENDS room…] [LINKS target…] [PCH standard|json|asio])
 #
-# Makes src/NAME the library rollcall_NAME, and its *_test.cpp files the program
-# rollcall_NAME_tests; main.cpp, static_start.cpp, bundled_openssl.cpp and *_on_demand.cpp are for a
-# program to name. DEPENDS
-# are rooms whose headers this room may include; LINKS are third-party targets that stay behind it. A room
+# Makes src/FOLDER the library rollcall_NAME, and its *_test.cpp files the program rollcall_NAME_tests.
+# NAME is the last part of FOLDER, unless AS gives another. WITHOUT names the folders in it that are rooms
+# of their own. main.cpp, static_start.cpp, bundled_openssl.cpp and *_on_demand.cpp are for a program to name.
+# DEPENDS are rooms whose headers this room may include; LINKS are third-party targets that stay behind it. A room
 # without sources yet is an empty target, so that the whole picture configures from the first day.
 set_property(GLOBAL PROPERTY rollcall_rooms "")
 
 # These wait more than they compute (rollcall_effort.cmake).
 set(rooms_that_wait os documents charts io lease runtime http discovery api client capi agent launcher terminal cli lab_cli)
 
-function(rollcall_room name)
-  cmake_parse_arguments(room "" "PCH" "DEPENDS;LINKS" ${ARGN})
+function(rollcall_room folder)
+  cmake_parse_arguments(room "" "AS;PCH" "WITHOUT;DEPENDS;LINKS" ${ARGN})
+  cmake_path(GET folder FILENAME name)
+  if(room_AS)
+    set(name ${room_AS})
+  endif()
   set(target rollcall_${name})
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${name}/*.cpp")
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${folder}/*.cpp")
+  foreach(inner IN LISTS room_WITHOUT)
+    file(GLOB_RECURSE others "${PROJECT_SOURCE_DIR}/src/${folder}/${inner}/*.cpp")
+    list(REMOVE_ITEM sources ${others})
+  endforeach()
   if(NOT rollcall_has_quic)
     list(FILTER sources EXCLUDE REGEX "/quic/ngtcp2_[a-z_]+\\.cpp$")
   endif()

@@ -6,7 +6,7 @@
 # rollcall_c_library(TARGET LIBRARY…): one link of it, with these libraries of others.
 function(rollcall_c_library target)
   add_library(${target} SHARED $<TARGET_OBJECTS:rollcall_capi>)
-  set(version_script "${PROJECT_SOURCE_DIR}/src/capi/librollcall.map")
+  set(version_script "${PROJECT_SOURCE_DIR}/src/embedded/capi/librollcall.map")
   set_target_properties(${target} PROPERTIES OUTPUT_NAME rollcall SOVERSION 1 LINK_DEPENDS "${version_script}")
   # By file: in a lean build the targets bring libnghttp2.a, which is not position-independent.
   foreach(room IN LISTS library_rooms)

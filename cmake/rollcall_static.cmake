@@ -49,6 +49,6 @@ function(rollcall_static_program program)
 endfunction()
 
 rollcall_static_program(rollcall cli agent launcher terminal documents charts discovery ${library_rooms}
-                        SOURCES src/cli/main.cpp src/io/tls/static_start.cpp src/io/tls/bundled_openssl.cpp)
+                        SOURCES src/cli/main.cpp src/system/io/tls/static_start.cpp src/system/io/tls/bundled_openssl.cpp)
 rollcall_static_program(rollcall-lab lab_cli lab terminal sim documents charts ${library_rooms}
-                        SOURCES src/lab_cli/main.cpp)
+                        SOURCES src/lab/cli/main.cpp)

@@ -30,7 +30,7 @@ if(ROLLCALL_TESTS)
   endif()
   target_include_directories(rollcall_test_support ${support_scope} "${PROJECT_SOURCE_DIR}/tests"
                              "${PROJECT_SOURCE_DIR}")
-  target_link_libraries(rollcall_test_support ${support_scope} rollcall_core GTest::gtest
+  target_link_libraries(rollcall_test_support ${support_scope} rollcall_gossip GTest::gtest
                         GTest::gmock)
 endif()
 
@@ -129,7 +129,7 @@ if(ROLLCALL_TESTS)
                        LINKS rollcall_sim)
   rollcall_test_folder(simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
                        SANITIZERS asan LINKS rollcall_lab rollcall_election)
-  rollcall_link_first(rollcall_simulation_tests base wire core registry consensus member sim lab)
+  rollcall_link_first(rollcall_simulation_tests base wire gossip registry consensus member sim lab)
 endif()
 
 # rollcall_real_tests(KIND [FILE…]): all of tests/KIND as one program that starts real processes.
@@ -260,24 +260,24 @@ if(ROLLCALL_TESTS)
 endif()
 
 # tests/simulation/known_bad is linked with a core that can be told to be wrong: the same sources
-# with ROLLCALL_MUTANTS (src/core/mutants.hpp), and the simulator's own objects over it. The room's
+# with ROLLCALL_MUTANTS (src/protocol/gossip/mutants.hpp), and the simulator's own objects over it. The room's
 # library would bring the right core along.
 if(ROLLCALL_TESTS)
-  get_target_property(core_sources rollcall_core SOURCES)
-  add_library(rollcall_core_mutable STATIC EXCLUDE_FROM_ALL ${core_sources})
-  target_compile_definitions(rollcall_core_mutable PUBLIC ROLLCALL_MUTANTS)
-  target_link_libraries(rollcall_core_mutable PUBLIC rollcall_wire rollcall_schema PRIVATE rollcall_warnings)
-  target_include_directories(rollcall_core_mutable PUBLIC "${PROJECT_SOURCE_DIR}/src")
-  rollcall_set_effort(rollcall_core_mutable computes standard)
+  get_target_property(gossip_sources rollcall_gossip SOURCES)
+  add_library(rollcall_gossip_mutable STATIC EXCLUDE_FROM_ALL ${gossip_sources})
+  target_compile_definitions(rollcall_gossip_mutable PUBLIC ROLLCALL_MUTANTS)
+  target_link_libraries(rollcall_gossip_mutable PUBLIC rollcall_wire rollcall_schema PRIVATE rollcall_warnings)
+  target_include_directories(rollcall_gossip_mutable PUBLIC "${PROJECT_SOURCE_DIR}/src")
+  rollcall_set_effort(rollcall_gossip_mutable computes standard)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/*.cpp")
   rollcall_test_program(rollcall_known_bad_tests LABEL simulation
                         SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
-                        SOURCES ${sources} LINKS rollcall_core_mutable rollcall_consensus rollcall_seal)
-  rollcall_link_first(rollcall_known_bad_tests base wire core_mutable member sim)
+                        SOURCES ${sources} LINKS rollcall_gossip_mutable rollcall_consensus rollcall_seal)
+  rollcall_link_first(rollcall_known_bad_tests base wire gossip_mutable member sim)
 endif()
 
 # tests/simulation/known_bad/raft likewise, with a consensus room that can be told to be wrong
-# (src/consensus/raft/mutants.hpp), and the group of replicas of its unit tests.
+# (src/protocol/consensus/raft/mutants.hpp), and the group of replicas of its unit tests.
 if(ROLLCALL_TESTS)
   get_target_property(consensus_sources rollcall_consensus SOURCES)
   add_library(rollcall_consensus_mutable STATIC EXCLUDE_FROM_ALL ${consensus_sources})
@@ -291,8 +291,8 @@ if(ROLLCALL_TESTS)
   rollcall_test_program(rollcall_raft_known_bad_tests LABEL simulation
                         SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT COMPUTES
                         SOURCES ${sources}
-                                "${PROJECT_SOURCE_DIR}/src/consensus/raft/raft_world_test.cpp"
-                                "${PROJECT_SOURCE_DIR}/src/consensus/raft/raft_trials_test.cpp"
+                                "${PROJECT_SOURCE_DIR}/src/protocol/consensus/raft/raft_world_test.cpp"
+                                "${PROJECT_SOURCE_DIR}/src/protocol/consensus/raft/raft_trials_test.cpp"
                         LINKS rollcall_consensus_mutable)
 endif()
 
@@ -324,7 +324,7 @@ if(ROLLCALL_TESTS)
                                 $<TARGET_OBJECTS:rollcall_registry_mutable>
                                 $<TARGET_OBJECTS:rollcall_member_mutable>
                                 $<TARGET_OBJECTS:rollcall_election_mutable>
-                        LINKS rollcall_consensus_mutable rollcall_core rollcall_seal)
+                        LINKS rollcall_consensus_mutable rollcall_gossip rollcall_seal)
 endif()
 
 # The model of the agreement protocol (docs/raft.pml), where spin is there to look at it.
@@ -363,7 +363,7 @@ foreach(source IN LISTS fuzzers)
   cmake_path(GET source STEM name)
   set(target rollcall_fuzz_${name})
   add_executable(${target} ${source})
-  target_link_libraries(${target} PRIVATE rollcall_core ${fuzz_links_${name}} rollcall_warnings)
+  target_link_libraries(${target} PRIVATE rollcall_gossip ${fuzz_links_${name}} rollcall_warnings)
   target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
   rollcall_set_effort(${target} tests standard)
   rollcall_sanitized_test(${target} asan)

@@ -17,7 +17,7 @@ list(FILTER archives EXCLUDE REGEX "^(dl|m|pthread)$")  # parts of glibc
 list(TRANSFORM archives REPLACE "^([a-z0-9]+)$" "-l:lib\\1.a")
 rollcall_c_library(rollcall_wheel "${wheel}/libnghttp2.a" ${archives})
 target_sources(rollcall_wheel PRIVATE "${wheel}/nghttp2_stderr.cpp" "${wheel}/libnghttp2.a"
-                                      src/io/tls/bundled_openssl.cpp)
+                                      src/system/io/tls/bundled_openssl.cpp)
 # GNU ld: mold asks for glibc 2.36 because of a function of libstdc++ that it has dropped.
 target_link_options(rollcall_wheel PRIVATE -static-libstdc++ -fuse-ld=bfd)
 set_target_properties(rollcall_wheel PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${wheel}" SKIP_BUILD_RPATH ON)

@@ -43,7 +43,7 @@ with_run_keywords = _Signature(_run)
 
 
 def _is_resource_tracker(args: Any) -> bool:
-    """It runs none of the program's code. src/lease/children.cpp knows the same command."""
+    """It runs none of the program's code. src/client/lease/children.cpp knows the same command."""
     code = r"from multiprocessing\.resource_tracker import main;main\(\d+\)"
     return (isinstance(args, list) and args[-2:-1] == ["-c"] and isinstance(args[-1], str)
             and re.fullmatch(code, args[-1]) is not None)

@@ -12,12 +12,13 @@ import re
 import sys
 from collections.abc import Iterable
 
+import layers
 import tree
 
 # What clang-format leaves at the beginning of a line stands in a namespace, and not in a class.
 CONSTANT = re.compile(r"^(?:inline |static )*const(?:expr|init)? [^()=;]*?\b(\w+) *(?:=|\{)")
 # Every room sees these.
-EVERYWHERE = {pathlib.PurePath("src/base"), pathlib.PurePath("include/rollcall")}
+EVERYWHERE = {"base", "rollcall"}
 
 
 def constants(text: str) -> dict[str, int]:
@@ -26,23 +27,18 @@ def constants(text: str) -> dict[str, int]:
     return {match[1]: number for number, line in lines if (match := CONSTANT.match(line))}
 
 
-def room_of(path: pathlib.PurePath) -> pathlib.PurePath:
-    """Where sources share batches: src/core for src/core/detector/prober.cpp."""
-    return pathlib.PurePath(*path.parts[:2])
-
-
 def problems(sources: Iterable[tuple[pathlib.PurePath, str]]) -> list[str]:
     """For paths with their texts."""
-    in_headers: dict[pathlib.PurePath, dict[str, pathlib.PurePath]] = collections.defaultdict(dict)
+    in_headers: dict[str | None, dict[str, pathlib.PurePath]] = collections.defaultdict(dict)
     own = []
     for path, text in sources:
         if path.suffix == ".hpp":
-            in_headers[room_of(path)].update(dict.fromkeys(constants(text), path))
+            in_headers[layers.room_of(path)].update(dict.fromkeys(constants(text), path))
         else:
             own += [(path, name, line) for name, line in constants(text).items()]
     found = []
     for path, name, line in own:
-        for room in {room_of(path), *EVERYWHERE}:
+        for room in {layers.room_of(path), *EVERYWHERE}:
             if header := in_headers[room].get(name):
                 found.append(f"{path}:{line}: {header} has a constant {name} too; rename this one")
     return found

@@ -61,7 +61,7 @@ class Batches(unittest.TestCase):
         source = "constexpr int members_max = 3;\n"
         for at, of, expected in [("src/lab/a.hpp", "src/lab/b.cpp", 1),
                                  ("src/base/a.hpp", "src/lab/b.cpp", 1),
-                                 ("src/sim/a.hpp", "src/lab/b.cpp", 0)]:
+                                 ("src/lab/sim/a.hpp", "src/lab/b.cpp", 0)]:
             found = batches.problems([(pathlib.PurePath(at), header),
                                       (pathlib.PurePath(of), source)])
             self.assertEqual(expected, len(found), (at, of))
@@ -76,52 +76,55 @@ class Batches(unittest.TestCase):
 class Layers(unittest.TestCase):
     def test_refuses_an_include_against_the_direction(self):
         for path, header in [
-            ("src/base/ids.cpp", '"wire/tags.hpp"'),
-            ("src/core/node.cpp", '"runtime/network/loop.hpp"'),
-            ("src/core/detector/probe.hpp", '"sim/world.hpp"'),
-            ("src/sim/world.cpp", '"runtime/network/loop.hpp"'),
-            ("src/sim/world.cpp", '"lab/runner.hpp"'),
-            ("src/lab/runner.cpp", '"runtime/network/loop.hpp"'),
-            ("src/runtime/network/loop.cpp", '"sim/world.hpp"'),
-            ("src/runtime/network/loop.cpp", '"agent/run.hpp"'),
-            ("src/http/server.cpp", '"agent/run.hpp"'),
-            ("src/launcher/local.cpp", '"http/client.hpp"'),
+            ("src/base/ids.cpp", '"protocol/wire/tags.hpp"'),
+            ("src/protocol/gossip/node.cpp", '"embedded/runtime/network/loop.hpp"'),
+            ("src/protocol/gossip/detector/probe.hpp", '"lab/sim/world.hpp"'),
+            ("src/lab/sim/world.cpp", '"embedded/runtime/network/loop.hpp"'),
+            ("src/lab/sim/world.cpp", '"lab/runner.hpp"'),
+            ("src/lab/runner.cpp", '"embedded/runtime/network/loop.hpp"'),
+            ("src/embedded/runtime/network/loop.cpp", '"lab/sim/world.hpp"'),
+            ("src/embedded/runtime/network/loop.cpp", '"daemon/agent/run.hpp"'),
+            ("src/system/http/server.cpp", '"daemon/agent/run.hpp"'),
+            ("src/cli/launcher/local.cpp", '"system/http/client.hpp"'),
             ("src/cli/program.cpp", '"lab/runner.hpp"'),
-            ("src/lab_cli/program.cpp", '"agent/run.hpp"'),
-            ("include/rollcall/agent.hpp", '"core/node.hpp"'),
-            ("src/core/node_test.cpp", '"runtime/network/loop.hpp"'),
-            ("src/runtime/network/loop.cpp", '"runtime/node/node_loop.hpp"'),
-            ("src/runtime/loop.cpp", '"runtime/node/node_loop.hpp"'),
+            ("src/lab/cli/program.cpp", '"daemon/agent/run.hpp"'),
+            ("include/rollcall/agent.hpp", '"protocol/gossip/node.hpp"'),
+            ("src/protocol/gossip/node_test.cpp", '"embedded/runtime/network/loop.hpp"'),
+            ("src/embedded/runtime/network/loop.cpp", '"embedded/runtime/node/node_loop.hpp"'),
+            ("src/embedded/runtime/loop.cpp", '"embedded/runtime/node/node_loop.hpp"'),
         ]:
             self.assertEqual(1, len(layer_problems(path, f"#include {header}")), (path, header))
 
     def test_refuses_the_world_in_a_pure_room(self):
         for header in ["thread", "mutex", "random", "iostream", "sys/socket.h", "unistd.h",
                        "boost/asio.hpp", "fmt/core.h", "nlohmann/json.hpp", "atomic"]:
-            self.assertEqual(1, len(layer_problems("src/core/node.cpp", f"#include <{header}>")),
-                             header)
+            found = layer_problems("src/protocol/gossip/node.cpp", f"#include <{header}>")
+            self.assertEqual(1, len(found), header)
 
     def test_keeps_each_third_party_in_its_rooms(self):
-        self.assertEqual(1, len(layer_problems("src/http/a.cpp", "#include <sqlite3.h>")))
-        self.assertEqual(1, len(layer_problems("src/runtime/node/a.cpp",
+        self.assertEqual(1, len(layer_problems("src/system/http/a.cpp", "#include <sqlite3.h>")))
+        self.assertEqual(1, len(layer_problems("src/embedded/runtime/node/a.cpp",
                                                "#include <gtest/gtest.h>")))
-        for room, header in [("runtime/etcd", "nlohmann/json.hpp"), ("io/tls", "openssl/ssl.h"),
-                             ("io/tls", "boost/asio/ssl.hpp")]:
+        for room, header in [("embedded/runtime/etcd", "nlohmann/json.hpp"),
+                             ("system/io/tls", "openssl/ssl.h"),
+                             ("system/io/tls", "boost/asio/ssl.hpp")]:
             line = f"#include <{header}>"
             self.assertEqual([], layer_problems(f"src/{room}/a.cpp", line), header)
-            self.assertEqual(1, len(layer_problems("src/runtime/a.cpp", line)), header)
-        self.assertEqual([], layer_problems("src/runtime/a_test.cpp", "#include <gtest/gtest.h>"))
+            self.assertEqual(1, len(layer_problems("src/embedded/runtime/a.cpp", line)), header)
+        self.assertEqual([], layer_problems("src/embedded/runtime/a_test.cpp",
+                                            "#include <gtest/gtest.h>"))
 
     def test_allows_the_direction(self):
         for path, header in [
-            ("src/core/node.cpp", '"wire/tags.hpp"'),
-            ("src/core/node.cpp", "<vector>"),
-            ("src/cli/main.cpp", '"agent/run.hpp"'),
-            ("src/runtime/node/node_loop.cpp", '"runtime/network/loop.hpp"'),
-            ("src/runtime/storage/database_test.cpp", '"runtime/network/loop.hpp"'),
-            ("src/runtime/network/loop.cpp", "<boost/asio.hpp>"),
-            ("src/runtime/network/loop.cpp", "<sys/socket.h>"),
-            ("tests/process/a.cpp", '"runtime/network/loop.hpp"'),
+            ("src/protocol/gossip/node.cpp", '"protocol/wire/tags.hpp"'),
+            ("src/protocol/gossip/node.cpp", "<vector>"),
+            ("src/cli/main.cpp", '"daemon/agent/run.hpp"'),
+            ("src/embedded/runtime/node/node_loop.cpp", '"embedded/runtime/network/loop.hpp"'),
+            ("src/embedded/runtime/storage/database_test.cpp",
+             '"embedded/runtime/network/loop.hpp"'),
+            ("src/embedded/runtime/network/loop.cpp", "<boost/asio.hpp>"),
+            ("src/embedded/runtime/network/loop.cpp", "<sys/socket.h>"),
+            ("tests/process/a.cpp", '"embedded/runtime/network/loop.hpp"'),
         ]:
             self.assertEqual([], layer_problems(path, f"#include {header}"), (path, header))
 
@@ -130,19 +133,20 @@ class Words(unittest.TestCase):
     def test_refuses_clocks_and_chance_in_a_pure_room(self):
         for text in ["auto t = std::chrono::steady_clock::now();", "std::mt19937 g;",
                      "int i = rand();", "std::shared_ptr<int> p;", "std::mutex m;"]:
-            self.assertEqual(1, len(word_problems("src/core/a.hpp", text)), text)
-            self.assertEqual([], word_problems("src/runtime/a.hpp", text), text)
+            self.assertEqual(1, len(word_problems("src/protocol/gossip/a.hpp", text)), text)
+            self.assertEqual([], word_problems("src/embedded/runtime/a.hpp", text), text)
 
     def test_ignores_comments_and_strings(self):
         for text in ["// no steady_clock here", 'auto s = "rand()";', "/* mt19937\n rand() */",
                      'auto s = R"(rand())";', "auto n = 1'000; int brand(int);"]:
-            self.assertEqual([], word_problems("src/core/a.hpp", text), text)
+            self.assertEqual([], word_problems("src/protocol/gossip/a.hpp", text), text)
 
     def test_refuses_a_sleep_in_virtual_time_and_on_the_protocols_threads(self):
         text = "std::this_thread::sleep_for(1s);"
-        for path in ["src/core/a_test.cpp", "tests/simulation/a.cpp", "src/runtime/a.cpp"]:
+        for path in ["src/protocol/gossip/a_test.cpp", "tests/simulation/a.cpp",
+                     "src/embedded/runtime/a.cpp"]:
             self.assertEqual(1, len(word_problems(path, text)), path)
-        for path in ["src/runtime/a_test.cpp", "tests/process/a.cpp", "bench/a.cpp"]:
+        for path in ["src/embedded/runtime/a_test.cpp", "tests/process/a.cpp", "bench/a.cpp"]:
             self.assertEqual([], word_problems(path, text), path)
 
     def test_refuses_a_reminder_without_a_number(self):
@@ -150,12 +154,12 @@ class Words(unittest.TestCase):
         self.assertEqual([], word_problems("src/cli/a.hpp", "// TODO(#12): later"))
 
     def test_wants_the_head_of_a_file(self):
-        path = pathlib.PurePosixPath("src/core/a.hpp")
+        path = pathlib.PurePosixPath("src/protocol/gossip/a.hpp")
         self.assertEqual(2, len(words.check(path, "int a;\n")))
 
     def test_tells_assert_from_static_assert(self):
-        self.assertEqual(1, len(word_problems("src/core/a.hpp", "assert(x);")))
-        self.assertEqual([], word_problems("src/core/a.hpp", "static_assert(x);"))
+        self.assertEqual(1, len(word_problems("src/protocol/gossip/a.hpp", "assert(x);")))
+        self.assertEqual([], word_problems("src/protocol/gossip/a.hpp", "static_assert(x);"))
 
 
 class Links(unittest.TestCase):

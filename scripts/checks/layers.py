@@ -3,11 +3,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The dependency rule of ARCHITECTURE.md, on every #include of the tree.
 
-base <- {wire, schema} <- core; base <- registry <- consensus;
-{core, consensus, seal} <- member <- {runtime, sim};
-io <- http; {io, election} <- lease <- {runtime, client}; {api, http} <- {client, agent};
-runtime <- discovery <- agent <- cli; sim <- lab <- lab_cli; launcher, documents and charts
-stand on base; terminal is what cli and lab_cli share.
 The pure rooms see neither the operating system nor a third party.
 """
 import pathlib
@@ -16,6 +11,19 @@ import sys
 
 import tree
 
+# The folder in src/ of each room. A room with the name of one of the eight lies directly in it.
+FOLDERS = {
+    "base": "base", "schema": "base/schema", "documents": "base/documents", "charts": "base/charts",
+    "gossip": "protocol/gossip", "wire": "protocol/wire", "seal": "protocol/seal",
+    "registry": "protocol/registry", "consensus": "protocol/consensus", "member": "protocol/member",
+    "os": "system/os", "io": "system/io", "http": "system/http", "terminal": "system/terminal",
+    "client": "client", "api": "client/api", "election": "client/election", "lease": "client/lease",
+    "runtime": "embedded/runtime", "capi": "embedded/capi",
+    "agent": "daemon/agent", "discovery": "daemon/discovery",
+    "cli": "cli", "launcher": "cli/launcher",
+    "lab": "lab", "sim": "lab/sim", "lab_cli": "lab/cli",
+}
+ROOM_IN = {folder: room for room, folder in FOLDERS.items()}
 # room: the rooms (and the public headers, "rollcall") that its files may include.
 ROOMS = {
     "base": {"base"},
@@ -24,21 +32,21 @@ ROOMS = {
     "seal": {"base", "seal"},
     "os": {"base", "os"},
     "io": {"base", "schema", "os", "io", "rollcall"},
-    "core": {"base", "schema", "wire", "core", "rollcall"},
+    "gossip": {"base", "schema", "wire", "gossip", "rollcall"},
     "registry": {"base", "registry"},
     "election": {"base", "registry", "election", "rollcall"},
     "lease": {"base", "schema", "os", "io", "registry", "election", "lease", "rollcall"},
     "consensus": {"base", "registry", "consensus"},
     "member": {
-        "base", "schema", "wire", "core", "registry", "consensus", "seal", "member", "rollcall"},
+        "base", "schema", "wire", "gossip", "registry", "consensus", "seal", "member", "rollcall"},
     "sim": {
-        "base", "schema", "wire", "core", "registry", "consensus", "seal", "member", "sim",
+        "base", "schema", "wire", "gossip", "registry", "consensus", "seal", "member", "sim",
         "rollcall"},
     "documents": {"base", "documents"},
     "charts": {"base", "charts"},
-    "lab": {"base", "schema", "wire", "core", "documents", "charts", "sim", "lab"},
+    "lab": {"base", "schema", "wire", "gossip", "documents", "charts", "sim", "lab"},
     "runtime": {
-        "base", "schema", "wire", "core", "registry", "consensus", "runtime", "rollcall",
+        "base", "schema", "wire", "gossip", "registry", "consensus", "runtime", "rollcall",
         "seal", "os", "io", "election", "lease", "member"},
     "launcher": {"base", "launcher", "os"},
     "http": {"base", "http", "io", "rollcall"},
@@ -59,9 +67,9 @@ ROOMS = {
 }
 # The rooms inside a room: which others of it each may include. Tests may include all.
 INNER_ROOMS = {
-    "io/system": {"system"},
+    "io/process": {"process"},
     "io/tls": {"tls"},
-    "io/http": {"http", "system", "tls"},
+    "io/http": {"http", "process", "tls"},
     "runtime/storage": {"storage"},
     "runtime/network": {"network"},
     "runtime/agreement": {"agreement", "network", "storage"},
@@ -72,7 +80,7 @@ INNER_ROOMS = {
         "embedding", "quic", "node", "etcd", "agreement", "network", "storage"},
 }
 PURE = {
-    "election", "base", "schema", "wire", "core", "registry", "consensus", "member", "sim",
+    "election", "base", "schema", "wire", "gossip", "registry", "consensus", "member", "sim",
     "rollcall"}
 
 # third party: the rooms that may see it, or the folder of a room.
@@ -80,7 +88,7 @@ PARTIES = {
     "boost": {
         "runtime/agreement", "runtime/embedding", "runtime/etcd", "runtime/network",
         "runtime/quic",
-        "runtime/node", "io/system", "io/tls", "http", "discovery", "agent", "cli",
+        "runtime/node", "io/process", "io/tls", "http", "discovery", "agent", "cli",
         "api", "io/http"},
     "sodium.h": {"seal"},
     "sqlite3.h": {"runtime/storage"},
@@ -117,19 +125,28 @@ WORLDLY = {
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 
 
+def place_of(header: str) -> tuple[str, ...]:
+    """The room of a path below src/ or include/, and the folders in that room; () if none has it.
+
+    For "embedded/runtime/etcd/api.hpp", it is ("runtime", "etcd").
+    """
+    folders = header.split("/")[:-1]
+    if folders[:1] == ["rollcall"]:
+        return tuple(folders)
+    for depth in (2, 1):
+        if room := ROOM_IN.get("/".join(folders[:depth])):
+            return (room, *folders[depth:])
+    return ()
+
+
+def place_of_file(path: pathlib.PurePath) -> tuple[str, ...]:
+    """The same, for a path from the project's root."""
+    return place_of("/".join(path.parts[1:])) if path.parts[0] in ("src", "include") else ()
+
+
 def room_of(path: pathlib.PurePath) -> str | None:
     """The room a file belongs to; None for tests, benches and examples, which may see all."""
-    parts = path.parts
-    if parts[0] == "src" and len(parts) > 2:
-        return parts[1]
-    if parts[:2] == ("include", "rollcall"):
-        return "rollcall"
-    return None
-
-
-def folder_of(path: pathlib.PurePath) -> str:
-    """The room, and the folder in it, that a file lies in: "runtime/etcd"."""
-    return "/".join(path.parts[1:-1])
+    return next(iter(place_of_file(path)), None)
 
 
 def keepers_of(header: str) -> set[str] | None:
@@ -140,27 +157,26 @@ def keepers_of(header: str) -> set[str] | None:
     return PARTIES.get(header.split("/")[0])
 
 
-def inner_problem_with(folder: str, header: str) -> str | None:
-    """The same, for a file of an inner room and a header of the room around it."""
+def inner_problem_with(folder: str, inner: str) -> str | None:
+    """Why a file of this inner room must not include one of that inner room; None if it may."""
     allowed = INNER_ROOMS.get(folder)
     if allowed is None:
         return f"'{folder}' is no inner room of scripts/checks/layers.py"
-    inner = header.split("/")[1]
     return None if inner in allowed else f"{folder} must not include {inner}"
 
 
 def problem_with(room: str, folder: str, is_test: bool, bracket: str, header: str) -> str | None:
     """Why this file must not include this header; None if it may."""
     first = header.split("/")[0]
-    if first in ROOMS and "/" in header:
-        if first not in ROOMS[room]:
-            return f"{room} must not include {first}"
-        has_inner_rooms = first == room and any(of.startswith(f"{room}/") for of in INNER_ROOMS)
-        return inner_problem_with(folder, header) if has_inner_rooms and not is_test else None
+    if place := place_of(header):
+        if place[0] not in ROOMS[room]:
+            return f"{room} must not include {place[0]}"
+        has_inner_rooms = place[0] == room and any(of.startswith(f"{room}/") for of in INNER_ROOMS)
+        return inner_problem_with(folder, place[-1]) if has_inner_rooms and not is_test else None
     if bracket == '"':
         if is_test and first == "tests":
             return None
-        return f"no room is called '{first}'; include by room, as \"core/node.hpp\""
+        return f"no room has '{header}'; include from src/, as \"protocol/gossip/node.hpp\""
     if first in TEST_PARTIES:
         return None if is_test else f"{first} belongs in tests"
     keepers = keepers_of(header)
@@ -182,15 +198,15 @@ def problem_with(room: str, folder: str, is_test: bool, bracket: str, header: st
 def check(path: pathlib.PurePath, text: str) -> list[str]:
     room = room_of(path)
     if room is None:
-        return []
-    if room not in ROOMS:
-        return [f"{path}:1: room '{room}' is not in scripts/checks/layers.py"]
+        is_stray = path.parts[0] == "src"
+        return [f"{path}:1: its room is not in scripts/checks/layers.py"] if is_stray else []
+    folder = "/".join(place_of_file(path))
     is_test = "_test." in path.name or "_test_" in path.name or path.name.startswith("test_")
     problems = []
     for number, line in enumerate(text.splitlines(), 1):
         match = INCLUDE.match(line)
         if match:
-            problem = problem_with(room, folder_of(path), is_test, match.group(1), match.group(2))
+            problem = problem_with(room, folder, is_test, match.group(1), match.group(2))
             if problem:
                 problems.append(f"{path}:{number}: {problem}")
     return problems

@@ -9,10 +9,10 @@
 #include <ranges>
 #include <utility>
 
-#include "agent/config/config_sources.hpp"
-#include "agent/config/foreign_names.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
+#include "daemon/agent/config/config_sources.hpp"
+#include "daemon/agent/config/foreign_names.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "terminal/program.hpp"
+#include "system/terminal/program.hpp"
 
 namespace rollcall::cli {
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "terminal/commands.hpp"
+#include "system/terminal/commands.hpp"
 
 /// The command families of `rollcall`, a file each.
 namespace rollcall::cli {

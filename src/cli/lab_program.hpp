@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "terminal/program.hpp"
+#include "system/terminal/program.hpp"
 
 namespace rollcall::cli {
 

@@ -5,15 +5,15 @@
 #include <algorithm>
 #include <iostream>
 
-#include "agent/config/config_sources.hpp"
-#include "agent/daemon/agent_command.hpp"
 #include "cli/client/local_agent.hpp"
 #include "cli/cmd_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/help.hpp"
 #include "cli/lab_program.hpp"
-#include "terminal/program.hpp"
-#include "terminal/tree_commands.hpp"
+#include "daemon/agent/config/config_sources.hpp"
+#include "daemon/agent/lifecycle/agent_command.hpp"
+#include "system/terminal/program.hpp"
+#include "system/terminal/tree_commands.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -9,7 +9,7 @@
 
 #include <signal.h>
 
-#include "os/unique_fd.hpp"
+#include "system/os/unique_fd.hpp"
 
 namespace rollcall::cli {
 

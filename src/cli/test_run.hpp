@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/program.hpp"
-#include "terminal/test_run.hpp"
+#include "system/terminal/test_run.hpp"
 
 namespace rollcall::cli {
 

@@ -6,16 +6,16 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "base/schema/errors.hpp"
 #include "client/feed_reader.hpp"
+#include "client/lease/scheduler.hpp"
+#include "client/lease/unique_id.hpp"
 #include "client/lease_requests.hpp"
 #include "client/remote_leases.hpp"
 #include "client/servings.hpp"
-#include "io/system/background.hpp"
-#include "io/system/exceptions.hpp"
-#include "io/system/forks.hpp"
-#include "lease/scheduler.hpp"
-#include "lease/unique_id.hpp"
-#include "schema/errors.hpp"
+#include "system/io/process/background.hpp"
+#include "system/io/process/exceptions.hpp"
+#include "system/io/process/forks.hpp"
 
 namespace rollcall::client {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/lease_requests.hpp"
-#include "io/system/clock.hpp"
+#include "system/io/process/clock.hpp"
 
 namespace rollcall::client {
 namespace {

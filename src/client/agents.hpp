@@ -8,11 +8,11 @@
 #include <optional>
 #include <vector>
 
-#include "api/types/status.hpp"
+#include "client/api/types/status.hpp"
+#include "client/election/agent_choice.hpp"
 #include "client/tokens.hpp"
-#include "election/agent_choice.hpp"
-#include "http/client_connection.hpp"
-#include "io/system/event_loop.hpp"
+#include "system/http/client_connection.hpp"
+#include "system/io/process/event_loop.hpp"
 
 namespace rollcall::client {
 

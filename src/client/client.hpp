@@ -17,9 +17,9 @@
 #include <utility>
 #include <vector>
 
-#include "api/operations.hpp"
+#include "client/api/operations.hpp"
 #include "client/tokens.hpp"
-#include "http/client.hpp"
+#include "system/http/client.hpp"
 
 /// A typed client of an agent's HTTP API, for the operations of api/operations.hpp.
 namespace rollcall::client {

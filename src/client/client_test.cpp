@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "http/server.hpp"
+#include "system/http/server.hpp"
 
 namespace rollcall::client {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "api/types/status.hpp"
+#include "client/api/types/status.hpp"
 #include "rollcall/candidate.hpp"
 
 namespace rollcall::client {

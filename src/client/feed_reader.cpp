@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "io/system/exceptions.hpp"
-#include "io/system/forks.hpp"
-#include "io/system/shielded.hpp"
+#include "system/io/process/exceptions.hpp"
+#include "system/io/process/forks.hpp"
+#include "system/io/process/shielded.hpp"
 
 namespace rollcall::client {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "client/agent_link.hpp"
 #include "client/watches.hpp"
-#include "io/system/callback_pool.hpp"
+#include "system/io/process/callback_pool.hpp"
 
 namespace rollcall::client {
 

@@ -3,9 +3,9 @@
 #include <atomic>
 #include <future>
 
-#include "http/server.hpp"
-#include "io/system/eventually_test.hpp"
 #include "rollcall/client.hpp"
+#include "system/http/server.hpp"
+#include "system/io/process/eventually_test.hpp"
 
 namespace rollcall::client {
 namespace {

@@ -6,10 +6,10 @@
 #include <map>
 #include <set>
 
-#include "api/conversions.hpp"
+#include "client/api/conversions.hpp"
 #include "client/event_origin.hpp"
-#include "io/system/shielded.hpp"
-#include "io/system/state_reader.hpp"
+#include "system/io/process/shielded.hpp"
+#include "system/io/process/state_reader.hpp"
 
 namespace rollcall::client {
 namespace {

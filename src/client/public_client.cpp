@@ -5,17 +5,17 @@
 #include <cstdio>
 #include <mutex>
 
-#include "api/conversions.hpp"
+#include "base/schema/errors.hpp"
+#include "base/schema/service_fields.hpp"
 #include "client/agent_link.hpp"
+#include "client/api/conversions.hpp"
 #include "client/feeds.hpp"
+#include "client/lease/turns.hpp"
 #include "client/lease_requests.hpp"
-#include "io/system/background.hpp"
-#include "io/system/exceptions.hpp"
-#include "io/system/forks.hpp"
-#include "lease/turns.hpp"
 #include "rollcall/client.hpp"
-#include "schema/errors.hpp"
-#include "schema/service_fields.hpp"
+#include "system/io/process/background.hpp"
+#include "system/io/process/exceptions.hpp"
+#include "system/io/process/forks.hpp"
 
 namespace rollcall {
 namespace {

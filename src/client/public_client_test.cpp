@@ -5,9 +5,9 @@
 
 #include <gmock/gmock.h>
 
-#include "http/server.hpp"
-#include "io/system/eventually_test.hpp"
 #include "rollcall/client.hpp"
+#include "system/http/server.hpp"
+#include "system/io/process/eventually_test.hpp"
 
 namespace rollcall::client {
 namespace {

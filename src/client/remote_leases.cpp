@@ -4,11 +4,11 @@
 
 #include <utility>
 
-#include "api/conversions.hpp"
 #include "base/leading.hpp"
+#include "client/api/conversions.hpp"
+#include "client/lease/positions.hpp"
 #include "client/lease_requests.hpp"
-#include "io/system/clock.hpp"
-#include "lease/positions.hpp"
+#include "system/io/process/clock.hpp"
 
 namespace rollcall::client {
 namespace {

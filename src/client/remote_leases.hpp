@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "client/lane_channels.hpp"
+#include "client/lease/backend.hpp"
 #include "client/watches.hpp"
 #include "client/witness_link.hpp"
-#include "lease/backend.hpp"
 
 namespace rollcall::client {
 

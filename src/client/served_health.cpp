@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "schema/service_fields.hpp"
+#include "base/schema/service_fields.hpp"
 
 namespace rollcall::client {
 

@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "api/types/serving.hpp"
 #include "base/time.hpp"
+#include "client/api/types/serving.hpp"
 
 namespace rollcall::client {
 

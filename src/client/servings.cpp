@@ -8,12 +8,12 @@
 #include <mutex>
 #include <utility>
 
+#include "base/schema/service_fields.hpp"
 #include "client/client.hpp"
 #include "client/served_health.hpp"
-#include "io/system/clock.hpp"
-#include "io/system/exceptions.hpp"
-#include "io/system/forks.hpp"
-#include "schema/service_fields.hpp"
+#include "system/io/process/clock.hpp"
+#include "system/io/process/exceptions.hpp"
+#include "system/io/process/forks.hpp"
 
 namespace rollcall::client {
 namespace {

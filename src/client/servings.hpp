@@ -13,11 +13,11 @@
 #include <stop_token>
 #include <string>
 
-#include "api/types/serving.hpp"
 #include "client/agents.hpp"
+#include "client/api/types/serving.hpp"
 #include "client/serving_schedule.hpp"
-#include "io/system/callback_pool.hpp"
 #include "rollcall/client.hpp"
+#include "system/io/process/callback_pool.hpp"
 
 namespace rollcall::client {
 

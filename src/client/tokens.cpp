@@ -10,8 +10,8 @@
 
 #include "base/written_text.hpp"
 #include "client/listeners.hpp"
-#include "io/system/durable_file.hpp"
-#include "io/system/process_limits.hpp"
+#include "system/io/process/durable_file.hpp"
+#include "system/io/process/process_limits.hpp"
 
 namespace rollcall::client {
 namespace {

@@ -10,7 +10,7 @@
 #include <sys/types.h>
 
 #include "base/address.hpp"
-#include "http/client.hpp"
+#include "system/http/client.hpp"
 
 namespace rollcall::client {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/client.hpp"
-#include "io/system/process_limits.hpp"
+#include "system/io/process/process_limits.hpp"
 
 namespace rollcall::client {
 namespace {

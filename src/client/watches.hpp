@@ -8,8 +8,8 @@
 #include <optional>
 #include <set>
 
-#include "api/types/leases.hpp"
 #include "client/agents.hpp"
+#include "client/api/types/leases.hpp"
 
 namespace rollcall::client {
 

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "client/client.hpp"
-#include "io/system/clock.hpp"
-#include "io/system/process_limits.hpp"
-#include "lease/tether.hpp"
-#include "os/pidfd.hpp"
+#include "client/lease/tether.hpp"
+#include "system/io/process/clock.hpp"
+#include "system/io/process/process_limits.hpp"
+#include "system/os/pidfd.hpp"
 
 namespace rollcall::client {
 namespace {

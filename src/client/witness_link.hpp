@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "api/types/leases.hpp"
 #include "client/agents.hpp"
+#include "client/api/types/leases.hpp"
 
 namespace rollcall::client {
 

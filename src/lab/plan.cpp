@@ -6,12 +6,12 @@
 #include <cmath>
 
 #include "base/check.hpp"
-#include "core/detector/prober.hpp"
+#include "base/schema/probe_pace.hpp"
 #include "lab/plan_advice.hpp"
 #include "lab/plan_formulas.hpp"
 #include "lab/plan_model.hpp"
 #include "lab/plan_traffic.hpp"
-#include "schema/probe_pace.hpp"
+#include "protocol/gossip/detector/prober.hpp"
 
 namespace rollcall::lab {
 namespace {

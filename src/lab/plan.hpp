@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "core/config.hpp"
+#include "protocol/gossip/config.hpp"
 
 namespace rollcall::lab {
 

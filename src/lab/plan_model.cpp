@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <cmath>
 
-#include "core/context.hpp"
-#include "core/detector/crash_checks.hpp"
-#include "core/detector/neighbour_streams.hpp"
-#include "core/detector/path_health.hpp"
-#include "core/detector/prober.hpp"
-#include "core/detector/suspicions.hpp"
-#include "core/dissemination/eager_push.hpp"
-#include "core/dissemination/gossip.hpp"
+#include "protocol/gossip/context.hpp"
+#include "protocol/gossip/detector/crash_checks.hpp"
+#include "protocol/gossip/detector/neighbour_streams.hpp"
+#include "protocol/gossip/detector/path_health.hpp"
+#include "protocol/gossip/detector/prober.hpp"
+#include "protocol/gossip/detector/suspicions.hpp"
+#include "protocol/gossip/dissemination/eager_push.hpp"
+#include "protocol/gossip/dissemination/gossip.hpp"
 
 namespace rollcall::lab {
 namespace {

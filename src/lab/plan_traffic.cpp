@@ -6,8 +6,8 @@
 
 #include "base/address.hpp"
 #include "base/check.hpp"
-#include "wire/datagram.hpp"
-#include "wire/messages.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/messages.hpp"
 
 namespace rollcall::lab {
 namespace {

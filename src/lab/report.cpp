@@ -6,7 +6,7 @@
 #include <fstream>
 #include <system_error>
 
-#include "charts/plot.hpp"
+#include "base/charts/plot.hpp"
 
 namespace rollcall::lab {
 namespace {

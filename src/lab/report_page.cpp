@@ -3,9 +3,9 @@
 /// The page of a report: one HTML file with its style and pictures inside.
 #include <string>
 
+#include "base/charts/drawing.hpp"
+#include "base/charts/page.hpp"
 #include "base/phrases.hpp"
-#include "charts/drawing.hpp"
-#include "charts/page.hpp"
 #include "lab/report.hpp"
 
 namespace rollcall::lab {

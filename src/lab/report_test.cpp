@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-#include "charts/markup_test.hpp"
+#include "base/charts/markup_test.hpp"
 
 namespace rollcall::lab {
 

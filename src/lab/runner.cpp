@@ -10,8 +10,8 @@
 #include "lab/runner_faults.hpp"
 #include "lab/runner_meters.hpp"
 #include "lab/runner_verdict.hpp"
-#include "sim/checkers.hpp"
-#include "sim/cluster.hpp"
+#include "lab/sim/checkers.hpp"
+#include "lab/sim/cluster.hpp"
 
 namespace rollcall::lab {
 namespace {

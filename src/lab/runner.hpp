@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "lab/scenario.hpp"
-#include "sim/tally.hpp"
+#include "lab/sim/tally.hpp"
 
 namespace rollcall::lab {
 

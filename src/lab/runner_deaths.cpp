@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/checkers.hpp"
+#include "lab/sim/checkers.hpp"
 
 namespace rollcall::lab {
 namespace {

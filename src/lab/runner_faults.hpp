@@ -11,7 +11,7 @@
 #include "lab/runner_deaths.hpp"
 #include "lab/runner_meters.hpp"
 #include "lab/scenario.hpp"
-#include "sim/cluster.hpp"
+#include "lab/sim/cluster.hpp"
 
 namespace rollcall::lab {
 

@@ -3,7 +3,7 @@
 #include <fstream>
 #include <string>
 
-#include "charts/plot.hpp"
+#include "base/charts/plot.hpp"
 #include "lab/runner.hpp"
 
 /// What a run needs, before it takes it.

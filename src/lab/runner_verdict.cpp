@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/documents/values.hpp"
 #include "base/text.hpp"
-#include "documents/values.hpp"
-#include "sim/cluster.hpp"
+#include "lab/sim/cluster.hpp"
 
 namespace rollcall::lab {
 namespace {

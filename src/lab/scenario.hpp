@@ -11,12 +11,12 @@
 #include <string_view>
 #include <vector>
 
+#include "base/documents/problem.hpp"
 #include "base/time.hpp"
-#include "core/config.hpp"
-#include "documents/problem.hpp"
-#include "sim/cluster.hpp"
-#include "sim/network.hpp"
-#include "sim/world.hpp"
+#include "lab/sim/cluster.hpp"
+#include "lab/sim/network.hpp"
+#include "lab/sim/world.hpp"
+#include "protocol/gossip/config.hpp"
 
 /// What a user can ask the simulator: a cluster, a network, trouble over time, and what must hold.
 namespace rollcall::lab {

@@ -7,9 +7,9 @@
 #include <set>
 #include <tuple>
 
+#include "base/schema/cluster.hpp"
 #include "base/text.hpp"
 #include "lab/scenario_targets.hpp"
-#include "schema/cluster.hpp"
 
 namespace rollcall::lab {
 namespace {

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "documents/problem.hpp"
+#include "base/documents/problem.hpp"
 #include "lab/scenario.hpp"
 
 namespace rollcall::lab {

@@ -7,7 +7,7 @@
 
 #include <yaml-cpp/yaml.h>
 
-#include "documents/map_reader.hpp"
+#include "base/documents/map_reader.hpp"
 #include "lab/scenario.hpp"
 
 namespace rollcall::lab {

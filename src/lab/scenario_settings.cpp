@@ -5,8 +5,8 @@
 #include <array>
 #include <utility>
 
-#include "schema/cluster.hpp"
-#include "schema/values.hpp"
+#include "base/schema/cluster.hpp"
+#include "base/schema/values.hpp"
 
 namespace rollcall::lab {
 

@@ -10,9 +10,9 @@
 #include <variant>
 #include <vector>
 
-#include "documents/map_reader.hpp"
+#include "base/documents/map_reader.hpp"
+#include "base/schema/key.hpp"
 #include "lab/scenario.hpp"
-#include "schema/key.hpp"
 
 /// The tables that both the reader and the writer of scenarios go by.
 namespace rollcall::lab {

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "lab/scenario_switch.hpp"
 
+#include "base/schema/cluster.hpp"
+#include "base/schema/values.hpp"
 #include "lab/scenario_settings.hpp"
-#include "schema/cluster.hpp"
-#include "schema/values.hpp"
 
 namespace rollcall::lab {
 

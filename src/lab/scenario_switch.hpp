@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/map_reader.hpp"
-#include "schema/cluster.hpp"
+#include "base/documents/map_reader.hpp"
+#include "base/schema/cluster.hpp"
 
 /// Settings that are changed while a cluster runs, as a scenario writes them.
 namespace rollcall::lab {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/values.hpp"
+#include "base/documents/values.hpp"
 #include "lab/scenario.hpp"
 
 namespace rollcall::lab {

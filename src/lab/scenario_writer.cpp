@@ -5,12 +5,12 @@
 
 #include "base/letters.hpp"
 #include "base/phrases.hpp"
+#include "base/schema/values.hpp"
 #include "base/text.hpp"
 #include "lab/scenario_settings.hpp"
 #include "lab/scenario_switch.hpp"
 #include "lab/scenario_targets.hpp"
 #include "lab/scenario_yaml.hpp"
-#include "schema/values.hpp"
 
 namespace rollcall::lab {
 namespace {

@@ -7,15 +7,15 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include "base/documents/documents.hpp"
+#include "base/documents/map_reader.hpp"
+#include "base/documents/yaml.hpp"
+#include "base/schema/probe_pace.hpp"
 #include "base/text.hpp"
-#include "documents/documents.hpp"
-#include "documents/map_reader.hpp"
-#include "documents/yaml.hpp"
 #include "lab/scenario_check.hpp"
 #include "lab/scenario_faults.hpp"
 #include "lab/scenario_settings.hpp"
 #include "lab/scenario_targets.hpp"
-#include "schema/probe_pace.hpp"
 
 namespace rollcall::lab {
 namespace {

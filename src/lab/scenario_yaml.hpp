@@ -5,7 +5,7 @@
 #include <expected>
 #include <string>
 
-#include "documents/problem.hpp"
+#include "base/documents/problem.hpp"
 #include "lab/scenario.hpp"
 
 /// Scenarios as files. The language is described in docs/simulator.md.

@@ -8,10 +8,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/schema/cluster.hpp"
 #include "lab/scenario_faults.hpp"
 #include "lab/scenario_settings.hpp"
 #include "lab/swarm.hpp"
-#include "schema/cluster.hpp"
 
 namespace rollcall::lab {
 namespace {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/prng.hpp"
+#include "lab/sim/agreement/trial.hpp"
 #include "lab/swarm.hpp"
-#include "sim/agreement/trial.hpp"
 
 namespace rollcall::lab {
 namespace {

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "consensus/frames.hpp"
-#include "consensus/replica/replica.hpp"
+#include "protocol/consensus/frames.hpp"
+#include "protocol/consensus/replica/replica.hpp"
 
 namespace rollcall::consensus {
 namespace {

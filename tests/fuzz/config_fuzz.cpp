@@ -11,9 +11,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/config/config.hpp"
 #include "base/bytes.hpp"
 #include "base/check.hpp"
+#include "daemon/agent/config/config.hpp"
 
 namespace rollcall::agent {
 namespace {

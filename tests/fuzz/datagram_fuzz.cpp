@@ -10,9 +10,9 @@
 
 #include "base/check.hpp"
 #include "base/text.hpp"
-#include "wire/datagram.hpp"
-#include "wire/facts.hpp"
-#include "wire/tags.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/facts.hpp"
+#include "protocol/wire/tags.hpp"
 
 namespace rollcall::wire {
 namespace {

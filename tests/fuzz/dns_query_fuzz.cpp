@@ -12,7 +12,7 @@
 #include <arpa/nameser.h>
 
 #include "base/check.hpp"
-#include "discovery/dns_zone.hpp"
+#include "daemon/discovery/dns_zone.hpp"
 
 namespace rollcall::discovery {
 namespace {

@@ -14,8 +14,8 @@
 
 #include "base/bytes.hpp"
 #include "base/check.hpp"
-#include "http/client_events.hpp"
-#include "http/event_stream.hpp"
+#include "system/http/client_events.hpp"
+#include "system/http/event_stream.hpp"
 
 namespace rollcall::http {
 namespace {

@@ -8,7 +8,7 @@
 #include <span>
 
 #include "base/check.hpp"
-#include "runtime/quic/halves.hpp"
+#include "embedded/runtime/quic/halves.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using rollcall::runtime::Halves;

@@ -24,9 +24,9 @@
 
 #include "base/bytes.hpp"
 #include "base/check.hpp"
-#include "http/connection.hpp"
-#include "http/guard.hpp"
-#include "http/target.hpp"
+#include "system/http/connection.hpp"
+#include "system/http/guard.hpp"
+#include "system/http/target.hpp"
 
 namespace rollcall::http {
 namespace {

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/check.hpp"
-#include "consensus/raft/codec.hpp"
-#include "consensus/raft/raft.hpp"
+#include "protocol/consensus/raft/codec.hpp"
+#include "protocol/consensus/raft/raft.hpp"
 
 namespace rollcall::consensus::raft {
 namespace {

@@ -10,8 +10,8 @@
 #include <span>
 
 #include "base/check.hpp"
-#include "registry/commands.hpp"
-#include "registry/registry.hpp"
+#include "protocol/registry/commands.hpp"
+#include "protocol/registry/registry.hpp"
 
 namespace rollcall::registry {
 namespace {

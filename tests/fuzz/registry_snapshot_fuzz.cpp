@@ -10,7 +10,7 @@
 
 #include "base/check.hpp"
 #include "base/ids.hpp"
-#include "registry/registry.hpp"
+#include "protocol/registry/registry.hpp"
 
 namespace rollcall::registry {
 namespace {

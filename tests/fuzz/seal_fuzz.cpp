@@ -1,8 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 
-/// Every parser of src/seal; the first byte of the input says which. No fuzzer guesses a tag or a
-/// signature, so the input is also encrypted with the right key, to reach the code behind them.
+/// Every parser of src/protocol/seal; the first byte of the input says which. No fuzzer guesses a
+/// tag or a signature, so the input is also encrypted with the right key, to reach the code behind
+/// them.
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -12,11 +13,11 @@
 #include <vector>
 
 #include "base/check.hpp"
-#include "seal/datagram_seal.hpp"
-#include "seal/key_parcel.hpp"
-#include "seal/keys_test.hpp"
-#include "seal/stream_seal.hpp"
-#include "seal/text_lines.hpp"
+#include "protocol/seal/datagram_seal.hpp"
+#include "protocol/seal/key_parcel.hpp"
+#include "protocol/seal/keys_test.hpp"
+#include "protocol/seal/stream_seal.hpp"
+#include "protocol/seal/text_lines.hpp"
 
 namespace rollcall::seal {
 namespace {

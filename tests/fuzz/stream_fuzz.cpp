@@ -10,7 +10,7 @@
 #include <span>
 
 #include "base/check.hpp"
-#include "wire/stream.hpp"
+#include "protocol/wire/stream.hpp"
 
 namespace rollcall::wire {
 namespace {

@@ -8,7 +8,7 @@
 #include <span>
 
 #include "base/check.hpp"
-#include "wire/tags.hpp"
+#include "protocol/wire/tags.hpp"
 
 namespace rollcall::wire {
 namespace {

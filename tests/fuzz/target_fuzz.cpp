@@ -12,8 +12,8 @@
 #include "base/address.hpp"
 #include "base/bytes.hpp"
 #include "base/check.hpp"
-#include "http/client.hpp"
-#include "http/target.hpp"
+#include "system/http/client.hpp"
+#include "system/http/target.hpp"
 
 namespace rollcall::http {
 namespace {

@@ -21,7 +21,7 @@ from machines import run
 from rig import PATIENCE, PROGRAM
 
 ADDRESSES = [f"10.0.0.{number + 1}" for number in range(schedule.HOSTS)]
-# As `snapshot_entries` in src/consensus/raft/config.hpp.
+# As `snapshot_entries` in src/protocol/consensus/raft/config.hpp.
 SNAPSHOT_ENTRIES = 16_384
 CALLS_PER_BATCH = 256
 

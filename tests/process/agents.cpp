@@ -11,7 +11,7 @@
 
 #include "base/ids.hpp"
 #include "process/program.hpp"
-#include "seal/key_ring.hpp"
+#include "protocol/seal/key_ring.hpp"
 
 namespace rollcall::test {
 namespace {

@@ -15,8 +15,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/samples.hpp"
-#include "http/client.hpp"
 #include "support/process.hpp"
+#include "system/http/client.hpp"
 
 /// Real agents, one process each, on loopback.
 namespace rollcall::test {

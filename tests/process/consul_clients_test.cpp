@@ -7,9 +7,9 @@
 
 #include <gmock/gmock.h>
 
-#include "http/raw_socket_test.hpp"
 #include "process/agents.hpp"
 #include "process/program.hpp"
+#include "system/http/raw_socket_test.hpp"
 
 /// Programs that others wrote for Consul, and Prometheus, find services here as they are.
 namespace rollcall::test {

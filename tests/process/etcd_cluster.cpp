@@ -10,8 +10,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "http/client.hpp"
-#include "runtime/etcd/api.hpp"
+#include "embedded/runtime/etcd/api.hpp"
+#include "system/http/client.hpp"
 
 namespace rollcall::test {
 namespace {

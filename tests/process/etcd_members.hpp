@@ -16,10 +16,10 @@
 #include <gtest/gtest.h>
 
 #include "base/prng.hpp"
+#include "embedded/runtime/agreement/log_engine.hpp"
+#include "embedded/runtime/etcd/etcd_log.hpp"
 #include "process/etcd_cluster.hpp"
-#include "registry/registry.hpp"
-#include "runtime/agreement/log_engine.hpp"
-#include "runtime/etcd/etcd_log.hpp"
+#include "protocol/registry/registry.hpp"
 
 /// Members of one cluster in one thread, each with its engine upon a real etcd.
 namespace rollcall::runtime::etcd {

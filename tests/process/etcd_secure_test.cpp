@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "base/sample_names_test.hpp"
+#include "embedded/runtime/etcd/api.hpp"
+#include "embedded/runtime/etcd/transport.hpp"
 #include "process/etcd_members.hpp"
-#include "runtime/etcd/api.hpp"
-#include "runtime/etcd/transport.hpp"
 
 /// etcd with users, and with TLS.
 namespace rollcall::runtime::etcd {

@@ -9,8 +9,8 @@
 #include <gmock/gmock.h>
 
 #include "base/text.hpp"
-#include "http/server.hpp"
 #include "process/agents.hpp"
+#include "system/http/server.hpp"
 
 /// What agents do by themselves when something has happened.
 namespace rollcall::test {

@@ -8,12 +8,12 @@
 #include <sys/resource.h>
 
 #include "base/prng.hpp"
-#include "consensus/frames.hpp"
 #include "process/agreement_cluster.hpp"
 #include "process/raw_stream.hpp"
-#include "registry/commands.hpp"
-#include "wire/datagram.hpp"
-#include "wire/stream.hpp"
+#include "protocol/consensus/frames.hpp"
+#include "protocol/registry/commands.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/stream.hpp"
 
 /// A member that says, where members agree, what no member would: it is refused or hung up on, and
 /// the others are served all the while.

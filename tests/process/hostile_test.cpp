@@ -12,8 +12,8 @@
 #include "base/prng.hpp"
 #include "process/agents.hpp"
 #include "process/raw_stream.hpp"
-#include "wire/datagram.hpp"
-#include "wire/stream.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/stream.hpp"
 
 /// Bytes that no agent would send, on every port: refused with a reason, and nobody ends.
 namespace rollcall::test {

@@ -6,10 +6,10 @@
 
 #include "process/raw_stream.hpp"
 #include "process/sealed_machines.hpp"
-#include "seal/identity.hpp"
-#include "seal/stream_seal.hpp"
-#include "wire/datagram.hpp"
-#include "wire/stream.hpp"
+#include "protocol/seal/identity.hpp"
+#include "protocol/seal/stream_seal.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/stream.hpp"
 
 /// Clusters whose members prove who they are.
 namespace rollcall::test {

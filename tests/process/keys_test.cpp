@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 
 #include "process/sealed_machines.hpp"
-#include "seal/key_ring.hpp"
+#include "protocol/seal/key_ring.hpp"
 
 /// Clusters that are given other keys while they run.
 namespace rollcall::test {

@@ -12,10 +12,10 @@
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
-#include "http/server.hpp"
 #include "process/agreement_cluster.hpp"
 #include "rollcall/client.hpp"
 #include "rollcall/rollcall.h"
+#include "system/http/server.hpp"
 
 namespace rollcall::test::lease_options {
 namespace {

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "launcher/namespaces.hpp"
-#include "launcher/netns_plan.hpp"
+#include "cli/launcher/namespaces.hpp"
+#include "cli/launcher/netns_plan.hpp"
 #include "process/agents.hpp"
 #include "process/node_names.hpp"
 #include "process/program.hpp"

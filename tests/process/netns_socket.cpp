@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "launcher/namespaces.hpp"
+#include "cli/launcher/namespaces.hpp"
 
 namespace rollcall::test {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <gmock/gmock.h>
 
-#include "launcher/namespaces.hpp"
-#include "launcher/netns_plan.hpp"
+#include "cli/launcher/namespaces.hpp"
+#include "cli/launcher/netns_plan.hpp"
 #include "process/netns_cluster.hpp"
 #include "process/netns_socket.hpp"
 

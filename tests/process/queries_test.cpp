@@ -5,9 +5,9 @@
 
 #include <gmock/gmock.h>
 
-#include "http/server.hpp"
 #include "process/agents.hpp"
 #include "process/program.hpp"
+#include "system/http/server.hpp"
 
 /// What members ask one another, and how far apart they are.
 namespace rollcall::test {

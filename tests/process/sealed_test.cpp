@@ -11,7 +11,7 @@
 
 #include "base/prng.hpp"
 #include "process/sealed_machines.hpp"
-#include "wire/datagram.hpp"
+#include "protocol/wire/datagram.hpp"
 
 /// Clusters whose members seal what they say to each other.
 namespace rollcall::test {

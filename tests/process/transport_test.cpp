@@ -9,8 +9,8 @@
 
 #include "process/agents.hpp"
 #include "process/raw_stream.hpp"
-#include "wire/datagram.hpp"
-#include "wire/stream.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/stream.hpp"
 
 namespace rollcall::test {
 namespace {

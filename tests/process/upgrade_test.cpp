@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <filesystem>
 
+#include "embedded/runtime/storage/database.hpp"
 #include "process/agreement_cluster.hpp"
-#include "runtime/storage/database.hpp"
 
 /// Data directories that released versions wrote, kept as SQL in tests/data/COMMIT, are taken over
 /// whole. tests/data/write makes them.

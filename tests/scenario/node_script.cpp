@@ -8,11 +8,11 @@
 #include <utility>
 #include <variant>
 
+#include "base/schema/cluster.hpp"
+#include "base/schema/values.hpp"
 #include "base/text.hpp"
-#include "schema/cluster.hpp"
-#include "schema/values.hpp"
-#include "sim/message_text.hpp"
-#include "wire/datagram.hpp"
+#include "lab/sim/message_text.hpp"
+#include "protocol/wire/datagram.hpp"
 
 namespace rollcall::scenario {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "base/time.hpp"
-#include "core/effects.hpp"
-#include "core/node.hpp"
+#include "protocol/gossip/effects.hpp"
+#include "protocol/gossip/node.hpp"
 #include "script_cast.hpp"
 #include "script_words.hpp"
 

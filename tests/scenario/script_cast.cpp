@@ -6,10 +6,10 @@
 #include <utility>
 #include <variant>
 
-#include "core/settings/cluster_settings.hpp"
-#include "schema/cluster.hpp"
-#include "wire/datagram.hpp"
-#include "wire/stream.hpp"
+#include "base/schema/cluster.hpp"
+#include "protocol/gossip/settings/cluster_settings.hpp"
+#include "protocol/wire/datagram.hpp"
+#include "protocol/wire/stream.hpp"
 
 namespace rollcall::scenario {
 namespace {

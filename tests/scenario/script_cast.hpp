@@ -10,9 +10,9 @@
 #include "base/address.hpp"
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
+#include "lab/sim/names.hpp"
+#include "protocol/wire/messages.hpp"
 #include "script_words.hpp"
-#include "sim/names.hpp"
-#include "wire/messages.hpp"
 
 namespace rollcall::scenario {
 

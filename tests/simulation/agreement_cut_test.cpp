@@ -8,8 +8,8 @@
 
 #include <gtest/gtest.h>
 
+#include "lab/sim/agreement/trial.hpp"
 #include "objections_test.hpp"
-#include "sim/agreement/trial.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim::agreement {

@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/agreement/drawn_world.hpp"
-#include "sim/agreement/trial.hpp"
+#include "lab/sim/agreement/drawn_world.hpp"
+#include "lab/sim/agreement/trial.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim::agreement {

@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "crowd_test.hpp"
-#include "member/log/system_tags.hpp"
-#include "member/readiness.hpp"
+#include "protocol/member/log/system_tags.hpp"
+#include "protocol/member/readiness.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

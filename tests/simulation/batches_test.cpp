@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "crowd_test.hpp"
-#include "member/coordinates/surveyor.hpp"
+#include "protocol/member/coordinates/surveyor.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "election/agent_choice.hpp"
+#include "client/election/agent_choice.hpp"
 #include "flooded_agent_test.hpp"
 #include "lease_agent_test.hpp"
 #include "log_script_test.hpp"

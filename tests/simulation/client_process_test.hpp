@@ -5,8 +5,8 @@
 #include <map>
 #include <memory>
 
+#include "client/election/participant_test.hpp"
 #include "client_stream_test.hpp"
-#include "election/participant_test.hpp"
 
 namespace rollcall::sim::agreement {
 

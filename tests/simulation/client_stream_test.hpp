@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "client_link_test.hpp"
-#include "http/client.hpp"
-#include "member/log/stale_guard.hpp"
+#include "protocol/member/log/stale_guard.hpp"
+#include "system/http/client.hpp"
 
 namespace rollcall::sim::agreement {
 

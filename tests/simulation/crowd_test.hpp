@@ -3,7 +3,7 @@
 #pragma once
 
 #include "log_script_test.hpp"
-#include "member/services/service_facts.hpp"
+#include "protocol/member/services/service_facts.hpp"
 
 namespace rollcall::sim::agreement {
 

@@ -9,7 +9,7 @@
 
 #include "base/sample_names_test.hpp"
 #include "lease_client_test.hpp"
-#include "registry/marks.hpp"
+#include "protocol/registry/marks.hpp"
 
 namespace rollcall::sim::agreement {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/samples.hpp"
-#include "core/facts/tags.hpp"
+#include "protocol/gossip/facts/tags.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim {

@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "base/samples.hpp"
-#include "http/admission.hpp"
 #include "lease_agent_test.hpp"
+#include "system/http/admission.hpp"
 
 namespace rollcall::sim::agreement {
 

@@ -4,7 +4,7 @@
 // Disks go back to a copy, so that the log forks. No checkers watch, since they would all object.
 #include <gmock/gmock.h>
 
-#include "sim/agreement/whole_cluster.hpp"
+#include "lab/sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

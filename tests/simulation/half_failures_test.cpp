@@ -4,9 +4,9 @@
 // Voters that answer but do not work, and voters that leave together (docs/guarantees.md).
 #include <gmock/gmock.h>
 
+#include "lab/sim/agreement/trial.hpp"
 #include "log_script_test.hpp"
 #include "objections_test.hpp"
-#include "sim/agreement/trial.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

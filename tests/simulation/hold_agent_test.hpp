@@ -6,7 +6,7 @@
 #include <memory>
 #include <utility>
 
-#include "election/hold_call.hpp"
+#include "client/election/hold_call.hpp"
 #include "lease_agent_test.hpp"
 #include "log_script_test.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "registry/marks.hpp"
+#include "protocol/registry/marks.hpp"
 #include "thin_program_test.hpp"
 
 namespace rollcall::sim::agreement {

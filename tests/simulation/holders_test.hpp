@@ -8,7 +8,7 @@
 
 #include "base/sample_names_test.hpp"
 #include "lease_client_test.hpp"
-#include "member/log/witness_rules.hpp"
+#include "protocol/member/log/witness_rules.hpp"
 
 namespace rollcall::sim::agreement {
 

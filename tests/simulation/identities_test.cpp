@@ -4,8 +4,8 @@
 // Members that prove what they say of themselves find one another, and change, as others do.
 #include <string>
 
-#include "core/facts/tags.hpp"
-#include "core/membership/fake_notary.hpp"
+#include "protocol/gossip/facts/tags.hpp"
+#include "protocol/gossip/membership/fake_notary.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim {

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "core/joining/lan_search.hpp"
+#include "protocol/gossip/joining/lan_search.hpp"
+#include "protocol/wire/datagram.hpp"
 #include "simulation_test.hpp"
-#include "wire/datagram.hpp"
 
 namespace rollcall::sim {
 namespace {

@@ -5,7 +5,7 @@
 // objection. Once its fault is mended it fails, and is turned round.
 #include <gmock/gmock.h>
 
-#include "sim/agreement/trial.hpp"
+#include "lab/sim/agreement/trial.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "base/leading.hpp"
-#include "election/agent_side.hpp"
-#include "election/calls.hpp"
-#include "election/position.hpp"
-#include "registry/marks.hpp"
-#include "sim/agreement/whole_cluster.hpp"
+#include "client/election/agent_side.hpp"
+#include "client/election/calls.hpp"
+#include "client/election/position.hpp"
+#include "lab/sim/agreement/whole_cluster.hpp"
+#include "protocol/registry/marks.hpp"
 
 namespace rollcall::sim::agreement {
 

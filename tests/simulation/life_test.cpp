@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Members that agree, with clients, through ordinary life.
-#include "sim/agreement/life.hpp"
+#include "lab/sim/agreement/life.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -10,8 +10,8 @@
 
 #include <gtest/gtest.h>
 
+#include "lab/sim/agreement/hard_life.hpp"
 #include "objections_test.hpp"
-#include "sim/agreement/hard_life.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim::agreement {

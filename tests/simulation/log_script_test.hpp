@@ -8,9 +8,9 @@
 #include <set>
 #include <string>
 
+#include "lab/sim/agreement/checkers.hpp"
+#include "lab/sim/agreement/whole_cluster.hpp"
 #include "objections_test.hpp"
-#include "sim/agreement/checkers.hpp"
-#include "sim/agreement/whole_cluster.hpp"
 #include "transcript_test.hpp"
 
 namespace rollcall::sim::agreement {

@@ -4,7 +4,7 @@
 // Who begins the log, who follows it and who votes, among whole members.
 #include <gmock/gmock.h>
 
-#include "consensus/replica/voter_keeper.hpp"
+#include "protocol/consensus/replica/voter_keeper.hpp"
 #include "simulation_test.hpp"
 #include "voter_lives_test.hpp"
 

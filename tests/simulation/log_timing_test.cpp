@@ -4,8 +4,8 @@
 // The promises that depend on consensus::Timing, in virtual time.
 #include <gmock/gmock.h>
 
+#include "lab/sim/bounds.hpp"
 #include "log_script_test.hpp"
-#include "sim/bounds.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gmock/gmock.h>
 
-#include "core/facts/tags.hpp"
-#include "member/log/system_tags.hpp"
+#include "lab/sim/agreement/trial.hpp"
 #include "objections_test.hpp"
-#include "sim/agreement/trial.hpp"
+#include "protocol/gossip/facts/tags.hpp"
+#include "protocol/member/log/system_tags.hpp"
 #include "simulation_test.hpp"
 
 /// What members say about services while agents restart.

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/agreement/trial.hpp"
+#include "lab/sim/agreement/trial.hpp"
 
 /// An objection fails a test by itself, whether or not the test asks for it.
 namespace rollcall::sim::agreement {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/prng.hpp"
-#include "election/shard_ledger.hpp"
+#include "client/election/shard_ledger.hpp"
 
 namespace rollcall::sim::agreement {
 

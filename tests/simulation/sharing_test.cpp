@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
-#include "consensus/coordinator/shard_keeper.hpp"
+#include "protocol/consensus/coordinator/shard_keeper.hpp"
 #include "sharing_swarm_test.hpp"
 #include "simulation_test.hpp"
 

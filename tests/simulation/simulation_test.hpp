@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/cluster.hpp"
+#include "lab/sim/cluster.hpp"
 #include "transcript_test.hpp"
 
 namespace rollcall::sim {

@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "lab/runner.hpp"
-#include "sim/checkers_bounds.hpp"
+#include "lab/sim/checkers_bounds.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::lab {

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "election/hold_messages.hpp"
+#include "client/election/hold_messages.hpp"
 
 namespace rollcall::sim::agreement {
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 
-#include "core/transport/links.hpp"
+#include "protocol/gossip/transport/links.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim {

@@ -5,9 +5,9 @@
 // way, and back. The earlier one is the same code, told to speak as version 1 did.
 #include <string>
 
-#include "core/facts/tags.hpp"
+#include "protocol/gossip/facts/tags.hpp"
+#include "protocol/wire/versions.hpp"
 #include "simulation_test.hpp"
-#include "wire/versions.hpp"
 
 namespace rollcall::sim {
 namespace {

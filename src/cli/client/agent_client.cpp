@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "agent/config/config_sources.hpp"
 #include "base/text.hpp"
 #include "cli/client/local_agent.hpp"
-#include "terminal/command_setup.hpp"
+#include "daemon/agent/config/config_sources.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

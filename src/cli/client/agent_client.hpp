@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "client/client.hpp"
-#include "http/client.hpp"
-#include "terminal/failure.hpp"
-#include "terminal/json.hpp"
+#include "system/http/client.hpp"
+#include "system/terminal/failure.hpp"
+#include "system/terminal/json.hpp"
 
 namespace CLI {
 class App;

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "cli/client/agent_client.hpp"
-#include "terminal/failure.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

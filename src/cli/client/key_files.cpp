@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "agent/auth/key_file_check.hpp"
+#include "daemon/agent/auth/key_file_check.hpp"
 
 namespace rollcall::cli {
 

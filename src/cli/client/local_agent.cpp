@@ -11,11 +11,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/config/config.hpp"
+#include "base/documents/documents.hpp"
 #include "cli/install/machine_files.hpp"
 #include "cli/install/machine_unit.hpp"
 #include "client/tokens.hpp"
-#include "documents/documents.hpp"
+#include "daemon/agent/config/config.hpp"
 
 namespace rollcall::cli {
 namespace {

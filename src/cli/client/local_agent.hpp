@@ -5,7 +5,7 @@
 #include <expected>
 #include <string>
 
-#include "http/client.hpp"
+#include "system/http/client.hpp"
 
 /// The agent that /etc/rollcall describes, as commands on its machine see it.
 namespace rollcall::cli {

@@ -6,8 +6,8 @@
 
 #include "base/text.hpp"
 #include "base/unicode_controls.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/patient_output.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/patient_output.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "cli/client/agent_client.hpp"
-#include "terminal/failure.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

@@ -12,13 +12,13 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/cluster/cluster_options.hpp"
 #include "cli/commands.hpp"
+#include "cli/launcher/cluster.hpp"
 #include "cli/output/config_failure.hpp"
-#include "launcher/cluster.hpp"
-#include "seal/key_ring.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "protocol/seal/key_ring.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

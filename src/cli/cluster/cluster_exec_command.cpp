@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "cli/cluster/cluster_options.hpp"
-#include "launcher/namespaces.hpp"
-#include "launcher/process.hpp"
-#include "terminal/command_setup.hpp"
+#include "cli/launcher/namespaces.hpp"
+#include "cli/launcher/process.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

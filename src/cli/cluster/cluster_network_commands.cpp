@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "cli/cluster/cluster_options.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

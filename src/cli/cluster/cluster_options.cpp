@@ -6,9 +6,9 @@
 #include <iostream>
 
 #include "cli/cluster/cluster_probe.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 

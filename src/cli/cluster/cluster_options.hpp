@@ -9,8 +9,8 @@
 
 #include "cli/cluster/remote/remote_commands.hpp"
 #include "cli/commands.hpp"
-#include "launcher/cluster.hpp"
-#include "terminal/failure.hpp"
+#include "cli/launcher/cluster.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace CLI {
 class App;

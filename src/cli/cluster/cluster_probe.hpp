@@ -5,7 +5,7 @@
 #include <expected>
 #include <string>
 
-#include "launcher/cluster.hpp"
+#include "cli/launcher/cluster.hpp"
 
 namespace rollcall::cli {
 

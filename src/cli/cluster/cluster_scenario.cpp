@@ -7,14 +7,14 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include "base/documents/documents.hpp"
+#include "base/documents/map_reader.hpp"
+#include "base/documents/values.hpp"
+#include "base/documents/yaml.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
-#include "documents/documents.hpp"
-#include "documents/map_reader.hpp"
-#include "documents/values.hpp"
-#include "documents/yaml.hpp"
-#include "launcher/layout.hpp"
-#include "launcher/network_faults.hpp"
+#include "cli/launcher/layout.hpp"
+#include "cli/launcher/network_faults.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -11,9 +11,9 @@
 #include <variant>
 #include <vector>
 
+#include "base/documents/problem.hpp"
 #include "base/time.hpp"
-#include "documents/problem.hpp"
-#include "launcher/state.hpp"
+#include "cli/launcher/state.hpp"
 
 /// What is done to a cluster of real agents, step by step, and what must then be seen: the files of
 /// `rollcall cluster run-scenario`.

@@ -5,9 +5,9 @@
 #include "base/text.hpp"
 #include "cli/cluster/cluster_options.hpp"
 #include "cli/cluster/cluster_scenario_run.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/document_failure.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/document_failure.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
-#include "launcher/namespaces.hpp"
+#include "cli/launcher/namespaces.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "cli/cluster/cluster_scenario.hpp"
-#include "launcher/cluster.hpp"
-#include "terminal/failure.hpp"
+#include "cli/launcher/cluster.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

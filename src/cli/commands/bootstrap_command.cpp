@@ -7,8 +7,8 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "client/lease_requests.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

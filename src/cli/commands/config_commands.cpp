@@ -5,11 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/config/config.hpp"
-#include "agent/config/founding.hpp"
-#include "agent/config/hcl.hpp"
-#include "agent/config/own_address.hpp"
-#include "agent/config/service_files.hpp"
+#include "base/documents/documents.hpp"
 #include "base/text.hpp"
 #include "base/unicode_controls.hpp"
 #include "cli/client/agent_client.hpp"
@@ -17,9 +13,13 @@
 #include "cli/commands/settings_change.hpp"
 #include "cli/output/config_failure.hpp"
 #include "cli/output/properties.hpp"
-#include "documents/documents.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "daemon/agent/config/config.hpp"
+#include "daemon/agent/config/founding.hpp"
+#include "daemon/agent/config/hcl.hpp"
+#include "daemon/agent/config/own_address.hpp"
+#include "daemon/agent/config/service_files.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

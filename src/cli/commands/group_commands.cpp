@@ -16,10 +16,10 @@
 #include "cli/output/group_text.hpp"
 #include "cli/output/leftovers.hpp"
 #include "cli/output/shown_pairs.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

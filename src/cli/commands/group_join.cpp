@@ -10,8 +10,8 @@
 #include "cli/commands/group_options.hpp"
 #include "cli/signal_queue.hpp"
 #include "client/lease_requests.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

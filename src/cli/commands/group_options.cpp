@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include "base/phrases.hpp"
 #include "cli/commands/group_options.hpp"
 #include "cli/output/shard_text.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/terminal/command_setup.hpp"
 
 /// group shards, group owner, group drain, group resume.
 namespace rollcall::cli {

@@ -7,8 +7,8 @@
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

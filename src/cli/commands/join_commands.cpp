@@ -6,9 +6,9 @@
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "agent/auth/token_file.hpp"
 #include "cli/commands.hpp"
-#include "seal/key_ring.hpp"
-#include "seal/token.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "daemon/agent/auth/token_file.hpp"
+#include "protocol/seal/key_ring.hpp"
+#include "protocol/seal/token.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 

@@ -10,18 +10,18 @@
 #include <utility>
 #include <vector>
 
+#include "base/documents/documents.hpp"
 #include "base/phrases.hpp"
+#include "base/schema/cut_off.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/client/key_files.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/leftovers.hpp"
-#include "documents/documents.hpp"
-#include "schema/cut_off.hpp"
-#include "seal/key_ring.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "protocol/seal/key_ring.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 /// keys: which keys the members of a cluster have, and changing them.
 namespace rollcall::cli {

@@ -11,15 +11,15 @@
 
 #include <fmt/format.h>
 
-#include "agent/logs/log_order.hpp"
 #include "base/text.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/log_commands.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "daemon/agent/logs/log_order.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 /// logs generate: a log for tests on all members.
 namespace rollcall::cli {

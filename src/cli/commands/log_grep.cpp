@@ -9,15 +9,15 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "agent/logs/line_matcher.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands/log_commands.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "daemon/agent/logs/line_matcher.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 /// logs grep: one pattern, searched in the logs of all members.
 namespace rollcall::cli {

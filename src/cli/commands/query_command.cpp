@@ -16,9 +16,9 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 /// query: a question to the programs on several members, and what they answer.
 namespace rollcall::cli {

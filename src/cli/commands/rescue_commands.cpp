@@ -10,16 +10,16 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "agent/config/config_sources.hpp"
-#include "agent/daemon/rescue.hpp"
 #include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/install/machine_user.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "daemon/agent/config/config_sources.hpp"
+#include "daemon/agent/lifecycle/rescue.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 /// backup, restore, recover: for the day on which most voters are lost.
 namespace rollcall::cli {

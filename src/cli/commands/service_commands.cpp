@@ -13,10 +13,10 @@
 #include "cli/commands.hpp"
 #include "cli/commands/group_options.hpp"
 #include "cli/commands/service_watch.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 /// services, service: what members offer, and where it is.
 namespace rollcall::cli {

@@ -9,7 +9,7 @@
 
 #include "base/unicode_controls.hpp"
 #include "cli/client/view_follower.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

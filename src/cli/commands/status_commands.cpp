@@ -4,7 +4,7 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/properties.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

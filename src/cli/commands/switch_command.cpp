@@ -5,8 +5,8 @@
 #include "base/text.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/settings_change.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

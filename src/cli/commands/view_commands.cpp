@@ -13,9 +13,9 @@
 #include "cli/client/view_follower.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/properties.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -8,10 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/config/config.hpp"
-#include "agent/config/founding.hpp"
-#include "agent/config/own_address.hpp"
-#include "agent/config/start_check.hpp"
+#include "base/schema/key.hpp"
+#include "base/schema/values.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/doctor/agent_report.hpp"
@@ -20,12 +18,14 @@
 #include "cli/doctor/machine.hpp"
 #include "cli/install/machine_user.hpp"
 #include "cli/output/config_failure.hpp"
-#include "os/pidfd.hpp"
-#include "schema/key.hpp"
-#include "schema/values.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "daemon/agent/config/config.hpp"
+#include "daemon/agent/config/founding.hpp"
+#include "daemon/agent/config/own_address.hpp"
+#include "daemon/agent/config/start_check.hpp"
+#include "system/os/pidfd.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 /// doctor: what is wrong here, and what to type.
 namespace rollcall::cli::doctor {

@@ -15,7 +15,7 @@
 #include "cli/doctor/paths.hpp"
 #include "cli/doctor/raft_log.hpp"
 #include "cli/doctor/shards.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
 namespace {

@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "base/phrases.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
 

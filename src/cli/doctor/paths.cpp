@@ -11,7 +11,7 @@
 
 #include "base/address.hpp"
 #include "base/phrases.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
 namespace {

@@ -3,11 +3,11 @@
 #include <iostream>
 #include <string>
 
+#include "base/documents/documents.hpp"
 #include "cli/commands.hpp"
-#include "documents/documents.hpp"
-#include "seal/identity.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "protocol/seal/identity.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 /// identity: who a member is. Speaks to no agent.
 namespace rollcall::cli {

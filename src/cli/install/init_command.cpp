@@ -12,9 +12,6 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "agent/config/config.hpp"
-#include "agent/config/founding.hpp"
-#include "agent/config/own_address.hpp"
 #include "base/address.hpp"
 #include "base/founding.hpp"
 #include "base/peer_address.hpp"
@@ -24,13 +21,16 @@
 #include "cli/install/machine_files.hpp"
 #include "cli/install/machine_unit.hpp"
 #include "cli/install/machine_user.hpp"
+#include "cli/launcher/process.hpp"
 #include "cli/output/config_failure.hpp"
-#include "launcher/process.hpp"
-#include "os/durable.hpp"
-#include "seal/key_ring.hpp"
-#include "seal/token.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/text.hpp"
+#include "daemon/agent/config/config.hpp"
+#include "daemon/agent/config/founding.hpp"
+#include "daemon/agent/config/own_address.hpp"
+#include "protocol/seal/key_ring.hpp"
+#include "protocol/seal/token.hpp"
+#include "system/os/durable.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/phrases.hpp"
-#include "os/durable.hpp"
-#include "terminal/json.hpp"
+#include "system/os/durable.hpp"
+#include "system/terminal/json.hpp"
 
 namespace rollcall::cli {
 namespace {

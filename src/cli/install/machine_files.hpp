@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/settings.hpp"
-#include "terminal/failure.hpp"
+#include "base/schema/settings.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "agent/files/unit_files.hpp"
+#include "daemon/agent/files/unit_files.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "os/durable.hpp"
+#include "system/os/durable.hpp"
 
 namespace rollcall::cli {
 namespace {

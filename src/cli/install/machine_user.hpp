@@ -8,7 +8,7 @@
 
 #include <sys/types.h>
 
-#include "terminal/failure.hpp"
+#include "system/terminal/failure.hpp"
 
 /// The account that a machine's agent runs as.
 namespace rollcall::cli {

@@ -11,7 +11,6 @@
 
 #include <unistd.h>
 
-#include "agent/config/config_sources.hpp"
 #include "base/leading.hpp"
 #include "base/phrases.hpp"
 #include "cli/client/local_agent.hpp"
@@ -19,9 +18,10 @@
 #include "cli/lead/guarded_command.hpp"
 #include "cli/signal_queue.hpp"
 #include "client/agent_link.hpp"
-#include "lease/seat.hpp"
-#include "os/spawn.hpp"
-#include "terminal/text.hpp"
+#include "client/lease/seat.hpp"
+#include "daemon/agent/config/config_sources.hpp"
+#include "system/os/spawn.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

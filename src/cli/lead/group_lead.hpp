@@ -10,7 +10,7 @@
 
 #include "cli/client/agent_client.hpp"
 #include "cli/lead/group_place.hpp"
-#include "terminal/failure.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

@@ -9,8 +9,8 @@
 #include "cli/lead/group_lead.hpp"
 #include "cli/lead/group_lead_memory.hpp"
 #include "client/agent_link.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

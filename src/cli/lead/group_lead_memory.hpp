@@ -10,7 +10,7 @@
 #include "base/leading.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/lead/group_place.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 

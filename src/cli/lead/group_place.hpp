@@ -7,7 +7,7 @@
 
 #include "cli/client/agent_client.hpp"
 #include "rollcall/candidate.hpp"
-#include "terminal/failure.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

@@ -12,9 +12,9 @@
 #include <unistd.h>
 
 #include "base/leading.hpp"
-#include "launcher/process.hpp"
-#include "lease/children.hpp"
-#include "os/spawn.hpp"
+#include "cli/launcher/process.hpp"
+#include "client/lease/children.hpp"
+#include "system/os/spawn.hpp"
 
 namespace rollcall::cli {
 namespace {

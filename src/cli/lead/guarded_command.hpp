@@ -10,7 +10,7 @@
 
 #include "cli/lead/group_lead.hpp"
 #include "cli/lead/job_control.hpp"
-#include "lease/guard.hpp"
+#include "client/lease/guard.hpp"
 
 namespace rollcall::cli {
 

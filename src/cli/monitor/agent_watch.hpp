@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "cli/client/agent_client.hpp"
+#include "cli/launcher/system.hpp"
 #include "cli/monitor/news.hpp"
 #include "client/event_origin.hpp"
-#include "launcher/system.hpp"
 
 namespace rollcall::cli::monitor {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cli/monitor/picture.hpp"
-#include "terminal/keys.hpp"
+#include "system/terminal/keys.hpp"
 
 namespace rollcall::cli::monitor {
 

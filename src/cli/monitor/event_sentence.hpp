@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "api/types/events.hpp"
-#include "terminal/table.hpp"
+#include "client/api/types/events.hpp"
+#include "system/terminal/table.hpp"
 
 namespace rollcall::cli::monitor {
 

@@ -8,7 +8,7 @@
 
 #include "cli/monitor/agent_watch.hpp"
 #include "cli/monitor/summary.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli::monitor {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "cli/monitor/choices.hpp"
 #include "cli/monitor/picture.hpp"
-#include "terminal/full_screen.hpp"
-#include "terminal/screen_line.hpp"
+#include "system/terminal/full_screen.hpp"
+#include "system/terminal/screen_line.hpp"
 
 namespace rollcall::cli::monitor {
 

@@ -5,8 +5,8 @@
 #include "cli/commands.hpp"
 #include "cli/monitor/line_monitor.hpp"
 #include "cli/monitor/screen_monitor.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/full_screen.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/full_screen.hpp"
 
 namespace rollcall::cli {
 namespace {

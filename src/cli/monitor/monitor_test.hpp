@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/monitor/picture.hpp"
-#include "terminal/json.hpp"
+#include "system/terminal/json.hpp"
 
 /// A cluster as an agent tells of it, for the tests of what the monitor makes of that.
 namespace rollcall::cli::monitor {

@@ -7,8 +7,8 @@
 #include <variant>
 #include <vector>
 
-#include "api/operations.hpp"
-#include "terminal/failure.hpp"
+#include "client/api/operations.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli::monitor {
 

@@ -13,7 +13,7 @@
 
 #include "cli/monitor/event_sentence.hpp"
 #include "cli/monitor/news.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli::monitor {
 

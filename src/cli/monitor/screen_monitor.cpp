@@ -15,8 +15,8 @@
 #include "cli/monitor/agent_watch.hpp"
 #include "cli/monitor/drawing.hpp"
 #include "cli/signal_queue.hpp"
-#include "terminal/full_screen.hpp"
-#include "terminal/keys.hpp"
+#include "system/terminal/full_screen.hpp"
+#include "system/terminal/keys.hpp"
 
 namespace rollcall::cli::monitor {
 namespace {

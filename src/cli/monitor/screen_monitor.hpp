@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/client/agent_client.hpp"
-#include "terminal/failure.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli::monitor {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "terminal/screen_line.hpp"
+#include "system/terminal/screen_line.hpp"
 
 namespace rollcall::cli::monitor {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/config.hpp"
-#include "terminal/failure.hpp"
+#include "daemon/agent/config/config.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "api/types/events.hpp"
-#include "terminal/text.hpp"
+#include "client/api/types/events.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "terminal/table.hpp"
+#include "system/terminal/table.hpp"
 
 namespace rollcall::cli {
 

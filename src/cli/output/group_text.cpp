@@ -8,7 +8,7 @@
 
 #include "base/phrases.hpp"
 #include "base/text.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

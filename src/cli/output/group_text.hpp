@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "api/types/groups.hpp"
 #include "base/wall_time.hpp"
 #include "cli/output/shown_pairs.hpp"
-#include "terminal/table.hpp"
+#include "client/api/types/groups.hpp"
+#include "system/terminal/table.hpp"
 
 /// The tables of groups and their members. A column that would be empty in every row is left out,
 /// unless scripts may count on it.

@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/phrases.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

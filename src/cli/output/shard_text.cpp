@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/phrases.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

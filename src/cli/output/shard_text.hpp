@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "api/types/shards.hpp"
-#include "terminal/table.hpp"
+#include "client/api/types/shards.hpp"
+#include "system/terminal/table.hpp"
 
 /// Groups with shards, as commands show them.
 namespace rollcall::cli {

@@ -6,7 +6,7 @@
 
 #include <CLI/App.hpp>
 
-#include "terminal/screen_line.hpp"
+#include "system/terminal/screen_line.hpp"
 
 namespace rollcall::cli {
 

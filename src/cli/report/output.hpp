@@ -5,8 +5,8 @@
 #include <string>
 
 #include "cli/report/figures.hpp"
-#include "terminal/json.hpp"
-#include "terminal/table.hpp"
+#include "system/terminal/json.hpp"
+#include "system/terminal/table.hpp"
 
 /// What was measured, for people, for programs and for browsers.
 namespace rollcall::cli::report {

@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/api/api_json.hpp"
 #include "cli/report/output.hpp"
+#include "daemon/agent/api/api_json.hpp"
 
 namespace rollcall::cli::report {
 namespace {

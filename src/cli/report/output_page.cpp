@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "charts/drawing.hpp"
-#include "charts/page.hpp"
+#include "base/charts/drawing.hpp"
+#include "base/charts/page.hpp"
 #include "cli/report/output.hpp"
 
 namespace rollcall::cli::report {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/charts/plot.hpp"
 #include "base/phrases.hpp"
-#include "charts/plot.hpp"
 #include "cli/report/output.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli::report {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 /// What members said during a measurement.
 namespace rollcall::cli::report {

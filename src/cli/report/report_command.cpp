@@ -12,13 +12,13 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/cluster/cluster_options.hpp"
 #include "cli/commands.hpp"
+#include "cli/launcher/system.hpp"
 #include "cli/report/figures.hpp"
 #include "cli/report/output.hpp"
 #include "cli/report/recorder.hpp"
-#include "launcher/system.hpp"
-#include "os/spawn.hpp"
-#include "terminal/checks.hpp"
-#include "terminal/command_setup.hpp"
+#include "system/os/spawn.hpp"
+#include "system/terminal/checks.hpp"
+#include "system/terminal/command_setup.hpp"
 
 /// report: a running cluster, measured.
 namespace rollcall::cli::report {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/bytes.hpp"
-#include "wire/datagram.hpp"
+#include "protocol/wire/datagram.hpp"
 
 /// Looking into datagrams on their way, for experiments that count what is in them. All members
 /// of an experiment are of the cluster "default".

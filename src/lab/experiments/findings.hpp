@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "charts/plot.hpp"
+#include "base/charts/plot.hpp"
 #include "lab/experiments/statistics.hpp"
 
 namespace rollcall::lab {

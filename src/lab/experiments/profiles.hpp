@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/config.hpp"
+#include "protocol/gossip/config.hpp"
 
 /// The parameters of the papers, as configurations of profile swim.
 namespace rollcall::lab {

@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "core/config.hpp"
 #include "lab/experiments/stage.hpp"
+#include "protocol/gossip/config.hpp"
 
 namespace rollcall::lab {
 

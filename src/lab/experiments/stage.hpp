@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/prng.hpp"
-#include "core/config.hpp"
-#include "sim/world.hpp"
+#include "lab/sim/world.hpp"
+#include "protocol/gossip/config.hpp"
 
 namespace rollcall::lab {
 

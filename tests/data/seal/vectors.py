@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A second implementation of "Sealing" and "Identities" in PROTOCOL.md, for known-answer tests.
 
-It shares no code with src/seal or libsodium: the primitives are those of hashlib and OpenSSL
-(python3-cryptography). src/seal/known_answers_test.cpp reads what it prints:
+It shares no code with protocol/seal or libsodium: the primitives are those of hashlib and OpenSSL
+(python3-cryptography). src/protocol/seal/known_answers_test.cpp reads what it prints:
 
     tests/data/seal/vectors.py > tests/data/seal/vectors.txt
 """

@@ -4,8 +4,8 @@
 // Clusters that do wrong, on purpose: a checker that stays silent here proves nothing elsewhere.
 #include <gtest/gtest.h>
 
-#include "sim/cluster.hpp"
-#include "wire/datagram.hpp"
+#include "lab/sim/cluster.hpp"
+#include "protocol/wire/datagram.hpp"
 
 namespace rollcall::sim {
 namespace {

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cores that are wrong, on purpose (core/mutants.hpp): for each, a checker must object. And to the
-// right core, none may.
-#include "core/mutants.hpp"
+// Cores that are wrong, on purpose (protocol/gossip/mutants.hpp): for each, a checker must object.
+// And to the right core, none may.
+#include "protocol/gossip/mutants.hpp"
 
 #include <cstdint>
 #include <ostream>

@@ -7,7 +7,7 @@
 
 #include "base/check.hpp"
 #include "base/prng.hpp"
-#include "sim/cluster.hpp"
+#include "lab/sim/cluster.hpp"
 
 namespace rollcall::sim {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
-#include "terminal/text.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

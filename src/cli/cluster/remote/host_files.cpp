@@ -10,15 +10,15 @@
 
 #include <yaml-cpp/yaml.h>
 
-#include "agent/config/config.hpp"
-#include "agent/config/config_file.hpp"
 #include "base/address.hpp"
 #include "base/founding.hpp"
 #include "base/ids.hpp"
 #include "cli/cluster/remote/host_facts.hpp"
 #include "cli/cluster/remote/ssh.hpp"
 #include "cli/install/machine_unit.hpp"
-#include "seal/token.hpp"
+#include "daemon/agent/config/config.hpp"
+#include "daemon/agent/config/config_file.hpp"
+#include "protocol/seal/token.hpp"
 
 namespace rollcall::cli {
 namespace {

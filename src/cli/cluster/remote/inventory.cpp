@@ -14,16 +14,16 @@
 
 #include <yaml-cpp/yaml.h>
 
-#include "agent/config/config_yaml.hpp"
 #include "base/address.hpp"
+#include "base/documents/documents.hpp"
+#include "base/documents/map_reader.hpp"
+#include "base/documents/values.hpp"
+#include "base/documents/yaml.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "base/written_path.hpp"
-#include "documents/documents.hpp"
-#include "documents/map_reader.hpp"
-#include "documents/values.hpp"
-#include "documents/yaml.hpp"
+#include "daemon/agent/config/config_yaml.hpp"
 
 namespace rollcall::cli {
 namespace {

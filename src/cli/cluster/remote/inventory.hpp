@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "documents/problem.hpp"
+#include "base/documents/problem.hpp"
 
 namespace rollcall::cli {
 

@@ -18,8 +18,8 @@
 #include "cli/cluster/remote/remote_package.hpp"
 #include "cli/cluster/remote/remote_program.hpp"
 #include "cli/cluster/remote/ssh.hpp"
-#include "launcher/cluster.hpp"
-#include "terminal/failure.hpp"
+#include "cli/launcher/cluster.hpp"
+#include "system/terminal/failure.hpp"
 
 namespace rollcall::cli {
 

@@ -15,12 +15,12 @@
 #include "cli/cluster/cluster_options.hpp"
 #include "cli/cluster/remote/program_variants.hpp"
 #include "cli/cluster/remote/side_by_side.hpp"
-#include "launcher/process.hpp"
-#include "terminal/command_setup.hpp"
-#include "terminal/document_failure.hpp"
-#include "terminal/json.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
+#include "cli/launcher/process.hpp"
+#include "system/terminal/command_setup.hpp"
+#include "system/terminal/document_failure.hpp"
+#include "system/terminal/json.hpp"
+#include "system/terminal/table.hpp"
+#include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {

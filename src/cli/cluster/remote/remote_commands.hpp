@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cli/cluster/remote/remote_cluster.hpp"
-#include "terminal/commands.hpp"
+#include "system/terminal/commands.hpp"
 
 /// The commands of `rollcall cluster` for agents on other machines, which are told by --inventory.
 namespace rollcall::cli {

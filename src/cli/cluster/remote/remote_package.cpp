@@ -5,7 +5,7 @@
 #include <sstream>
 #include <string_view>
 
-#include "launcher/tools.hpp"
+#include "cli/launcher/tools.hpp"
 
 namespace rollcall::cli {
 namespace {

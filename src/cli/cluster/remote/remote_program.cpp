@@ -8,7 +8,7 @@
 
 #include <elf.h>
 
-#include "launcher/tools.hpp"
+#include "cli/launcher/tools.hpp"
 
 namespace rollcall::cli {
 namespace {

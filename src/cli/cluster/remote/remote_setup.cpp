@@ -3,8 +3,8 @@
 #include "cli/cluster/remote/host_files.hpp"
 #include "cli/cluster/remote/program_variants.hpp"
 #include "cli/cluster/remote/remote_cluster.hpp"
-#include "seal/key_ring.hpp"
-#include "terminal/document_failure.hpp"
+#include "protocol/seal/key_ring.hpp"
+#include "system/terminal/document_failure.hpp"
 
 namespace rollcall::cli {
 

@@ -7,9 +7,9 @@
 
 #include <fcntl.h>
 
-#include "launcher/captured.hpp"
-#include "launcher/process.hpp"
-#include "launcher/system.hpp"
+#include "cli/launcher/captured.hpp"
+#include "cli/launcher/process.hpp"
+#include "cli/launcher/system.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "base/text.hpp"
 #include "cli/cluster/remote/inventory.hpp"
-#include "launcher/captured.hpp"
+#include "cli/launcher/captured.hpp"
 
 /// Commands on other machines, by the system's own ssh, with the operator's keys and configuration.
 namespace rollcall::cli {

@@ -11,11 +11,11 @@
 #include <gtest/gtest.h>
 
 #include "../../voter_lives_test.hpp"
-#include "consensus/mutants.hpp"
-#include "consensus/raft/mutants.hpp"
-#include "member/mutants.hpp"
-#include "registry/mutants.hpp"
-#include "sim/agreement/trial.hpp"
+#include "lab/sim/agreement/trial.hpp"
+#include "protocol/consensus/mutants.hpp"
+#include "protocol/consensus/raft/mutants.hpp"
+#include "protocol/member/mutants.hpp"
+#include "protocol/registry/mutants.hpp"
 
 namespace rollcall::sim::agreement {
 

@@ -9,11 +9,11 @@
 #include "../../lasting_faults_test.hpp"
 #include "../../sharing_swarm_test.hpp"
 #include "../../unruly_programs_test.hpp"
-#include "consensus/mutants.hpp"
-#include "consensus/raft/mutants.hpp"
-#include "election/mutants.hpp"
-#include "member/mutants.hpp"
-#include "registry/mutants.hpp"
+#include "client/election/mutants.hpp"
+#include "protocol/consensus/mutants.hpp"
+#include "protocol/consensus/raft/mutants.hpp"
+#include "protocol/member/mutants.hpp"
+#include "protocol/registry/mutants.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

@@ -9,8 +9,8 @@
 #include <gtest/gtest.h>
 
 #include "../../voter_lives_test.hpp"
-#include "consensus/mutants.hpp"
-#include "sim/agreement/life.hpp"
+#include "lab/sim/agreement/life.hpp"
+#include "protocol/consensus/mutants.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "../../sick_voters_test.hpp"
-#include "consensus/mutants.hpp"
-#include "consensus/raft/mutants.hpp"
+#include "protocol/consensus/mutants.hpp"
+#include "protocol/consensus/raft/mutants.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {

@@ -3,7 +3,7 @@
 //
 // Replicas that are wrong, on purpose (consensus/raft/mutants.hpp): for each, a checker must
 // object, or a replica's own checks must stop it. And to the right ones, none may.
-#include "consensus/raft/mutants.hpp"
+#include "protocol/consensus/raft/mutants.hpp"
 
 #include <csignal>
 #include <cstdint>
@@ -17,7 +17,7 @@
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 
-#include "consensus/raft/raft_trials_test.hpp"
+#include "protocol/consensus/raft/raft_trials_test.hpp"
 
 namespace rollcall::consensus::raft {
 

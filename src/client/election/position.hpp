@@ -1,0 +1,25 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string_view>
+
+#include "client/election/messages.hpp"
+#include "protocol/registry/registry.hpp"
+
+namespace rollcall::election {
+
+/// The agent's side of an election: the position of a member in its copy of the registry. Empty if
+/// `name` has an incarnation that the copy does not have.
+Position position_in(const registry::Registry& registry, const registry::MemberName& name);
+
+/// Whether a candidate would learn anything from `after`. Changes of other members do not count, so
+/// a release wakes only the next in line.
+bool is_news(const Position& before, const Position& after);
+
+/// Whether a join with this claim in its meta (claim_meta_key) created the member. Only the history
+/// can tell, because a later join with the same id overwrites the meta.
+Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,
+                   std::string_view claim, std::span<const registry::History> older = {});
+
+}  // namespace rollcall::election

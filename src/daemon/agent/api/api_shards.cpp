@@ -1,0 +1,115 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <utility>
+
+#include "daemon/agent/api/agreement_json.hpp"
+#include "daemon/agent/api/call.hpp"
+#include "daemon/agent/api/member_audit.hpp"
+#include "daemon/agent/api/shard_map_hub.hpp"
+#include "embedded/runtime/embedding/drain_service.hpp"
+#include "embedded/runtime/embedding/group_reader.hpp"
+#include "embedded/runtime/embedding/shard_service.hpp"
+
+/// Groups with shards: their maps, releases and drains. Workers join and renew as any member does.
+namespace rollcall::agent {
+namespace {
+
+using runtime::ShardService;
+
+auto answer_with_change(const Call& call, const std::string& id) {
+  return call.then([id](const GroupOutcome& done) {
+    return json_answer(
+        api::GroupChange{done.group, id, done.view, done.changed, {}, done.incarnation});
+  });
+}
+
+void list_shard_groups(Call& call) {
+  Groups* const groups = call.groups();
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  const auto show = [groups, token = call.token](const auto& summaries) {
+    api::ShardSummaries list{.freshness =
+                                 freshness_of(Consistency::local, groups->status().stale_for)};
+    for (const runtime::ShardSummary& one : summaries) {
+      if (!token->scope.may_read(NameKind::group, one.group)) continue;
+      list.groups.push_back({one.group, one.view, one.count, one.workers, one.condemned,
+                             one.unowned, one.asked, one.stuck_for, one.moves, one.draining});
+    }
+    list.count = list.groups.size();
+    return json_answer(list);
+  };
+  ShardService(*groups, timeout).summaries(call.then(show));
+}
+
+void get_shard_map(Call& call) {
+  Groups* const groups = call.groups();
+  const std::string& name = call.group_name();
+  const Consistency consistency = call.consistency();
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  const auto answer = [name, to = call.responder, run_later = call.context.run_later](auto map) {
+    if (!map) return to.respond(group_failure(map.error(), name));
+    run_later([to, found = *std::move(map)] { to.respond(json_answer(found)); });
+  };
+  ShardService(*groups, timeout).map(name, consistency, ShardService::IfNone::refuse, answer);
+}
+
+/// The linearizable read keeps a router that reconnects from getting an older map than it had.
+void watch_shard_map(const std::shared_ptr<StaleStreams>& stale,
+                     const std::shared_ptr<ShardMapHub>& hub, Call& call) {
+  Groups* const groups = call.groups();
+  const std::string& name = call.group_name();
+  if (call.is_refused) return;
+  const auto begin = [stale, open = hub->prepare(*groups, name),
+                      to = call.responder](const auto& group) {
+    if (!group && group.error().code != ErrorCode::unknown_member) {
+      return to.respond(failure_response(group.error()));
+    }
+    to.stream(stale->guard(open()));
+  };
+  runtime::GroupReader(*groups, Consistency::linearizable, Groups::default_timeout)
+      .summary(name, begin);
+}
+
+void post_shard_release(Call& call) {
+  Groups* const groups = call.groups();
+  const std::string& name = call.group_name();
+  const auto release = call.read<api::ShardRelease>(call.object("id, shards"));
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  const auto answer = [audit = MemberAudit(call), id = release.id,
+                       respond = answer_with_change(call, release.id)](const auto& done) {
+    audit.on_outcome(done, [&id] { return LogFields{{"id", id}}; });
+    respond(done);
+  };
+  ShardService(*groups, timeout).release(name, release.id, release.shards, answer);
+}
+
+void change_drain(ShardMap::WorkerState state, Call& call) {
+  Groups* const groups = call.groups();
+  const LeaseHolder worker{.group = call.group_name(), .id = call.member_id()};
+  const Groups::Timeout timeout = call.timeout();
+  call.expect_no_body();
+  if (call.is_refused) return;
+  const auto answer = answer_with_change(call, worker.id);
+  if (state == ShardMap::WorkerState::active) {
+    return runtime::resume_member(*groups, worker, timeout, answer);
+  }
+  runtime::drain_member(*groups, worker, timeout, answer);
+}
+
+}  // namespace
+
+void add_shard_routes(Routes& routes) {
+  using enum ShardMap::WorkerState;
+  const http::Route write{.right = http::Right::write, .parameters = {"timeout"}};
+  routes.add(api::list_shards, list_shard_groups, {.parameters = {"timeout"}});
+  routes.add(api::get_shards, get_shard_map, {.parameters = {"consistency", "timeout"}});
+  routes.add(api::watch_shards, std::bind_front(watch_shard_map, routes.stale_streams(),
+                                                std::make_shared<ShardMapHub>()));
+  routes.add(api::release_shards, post_shard_release, write);
+  routes.add(api::drain_worker, std::bind_front(change_drain, draining), write);
+  routes.add(api::resume_worker, std::bind_front(change_drain, active), write);
+}
+
+}  // namespace rollcall::agent

@@ -1,0 +1,234 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "daemon/agent/api/call.hpp"
+
+#include <charconv>
+#include <chrono>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
+#include "daemon/agent/api/route_audit.hpp"
+#include "daemon/agent/api/route_scope.hpp"
+#include "daemon/agent/auth/sign_in.hpp"
+#include "daemon/agent/auth/token_log.hpp"
+#include "system/http/gated_stream.hpp"
+#include "system/io/process/clock.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+nlohmann::ordered_json body_tree(Call& call, std::string_view wanted) {
+  auto body = json_in(call.request.body, wanted);
+  if (body) return *std::move(body);
+  call.refuse(body.error());
+  return nullptr;
+}
+
+http::Response changed_token_refusal() {
+  return http::error_response(
+      {.status = 403,
+       .code = "token-changed",
+       .message = "this token was removed or has lost a prefix during the request",
+       .field = "Authorization"});
+}
+
+/// The router has checked the role. A stream also ends when its token loses a prefix.
+void admit(Call& call, SignIn& sign_in, RouteScope scope, bool may_stream) {
+  SharedToken token = sign_in.token_of(call.request, TokenGate::Clock::now());
+  if (!token) return call.refuse_with(changed_token_refusal());
+  call.token = std::move(token);
+  call.deny_if(objection_to_call(scope, call));
+  if (!may_stream || scope == RouteScope::nameless) return;
+  call.responder = http::with_recheck(call.responder, [&sign_in, admitted = call.token] {
+    return sign_in.tokens().has_kept_scope(*admitted) ? std::nullopt
+                                                      : std::optional(changed_token_refusal());
+  });
+}
+
+}  // namespace
+
+void Call::respond(http::Response response) const {
+  if (is_refused) return;
+  if (context.token_log != nullptr && response.status >= 400) {
+    context.token_log->on_response(request, *token, response, runtime::current_instant());
+  }
+  responder.respond(std::move(response));
+}
+
+void Call::refuse_with(http::Response response) {
+  respond(std::move(response));
+  is_refused = true;
+}
+
+void Call::deny_if(const std::optional<http::Problem>& objection) {
+  if (!objection || is_refused) return;
+  if (context.audit != nullptr) context.audit->record_denial(*token, request, objection->message);
+  refuse(*objection);
+}
+
+void Call::refuse_value(std::string_view field, std::string_view found, std::string_view allowed) {
+  refuse(invalid_value(fmt::format("found '{}'; allowed: {}", shown(found), allowed),
+                       std::string(field)));
+}
+
+void Call::audit(AuditKind kind, LogFields details) {
+  if (context.audit == nullptr) return;
+  responder = context.audit->record(kind, *token, request, responder, std::move(details));
+}
+
+Groups* Call::groups() {
+  Groups* const agreed = context.agent.groups();
+  if (agreed == nullptr) {
+    refuse(not_allowed(
+        "this member does not take part in agreed views and groups (agreement: off); ask "
+        "another member, or start this one with agreement: on"));
+  }
+  return agreed;
+}
+
+const std::string& Call::group_name() {
+  const std::string& name = path.at(0);
+  if (!is_valid_group_name(name)) refuse_value("group", name, group_name_rule);
+  return name;
+}
+
+const std::string& Call::member_id() {
+  const std::string& id = path.at(1);
+  if (!is_valid_name(id)) refuse_value("id", id, name_rule);
+  return id;
+}
+
+Consistency Call::consistency() {
+  const std::string_view word = request.parameter("consistency").value_or("local");
+  if (word == "linearizable") return Consistency::linearizable;
+  if (word == "stored") return Consistency::stored;
+  if (word != "local") refuse_value("consistency", word, "local, linearizable or stored");
+  return Consistency::local;
+}
+
+bool Call::flag(std::string_view name, bool otherwise) {
+  return request.parameter(name) ? !chooses(name, "true", "false") : otherwise;
+}
+
+bool Call::chooses(std::string_view name, std::string_view usual, std::string_view other) {
+  const std::string_view word = request.parameter(name).value_or(usual);
+  if (word != usual && word != other) {
+    refuse_value(name, word, fmt::format("{} or {}", usual, other));
+  }
+  return word == other;
+}
+
+std::vector<std::string> Call::all(std::string_view name) const {
+  std::vector<std::string> values;
+  for (const auto& [key, value] : request.query) {
+    if (key == name) values.push_back(value);
+  }
+  return values;
+}
+
+http::Pairs Call::tags() {
+  http::Pairs pairs;
+  for (const std::string& tag : all("tag")) {
+    const std::size_t equals = tag.find('=');
+    if (equals == std::string::npos || equals == 0) refuse_value("tag", tag, "KEY=VALUE");
+    if (!is_refused) pairs.emplace_back(tag.substr(0, equals), tag.substr(equals + 1));
+  }
+  return pairs;
+}
+
+std::size_t Call::limit() {
+  constexpr std::string_view allowed = "a whole number, 1 or more";
+  const auto text = request.parameter("limit");
+  if (!text) return SIZE_MAX;
+  const std::uint64_t given = number("limit", *text, allowed);
+  if (given == 0) refuse_value("limit", *text, allowed);
+  return given;
+}
+
+Groups::Timeout Call::timeout() {
+  constexpr Groups::Timeout shortest = std::chrono::milliseconds(100);
+  constexpr Groups::Timeout longest = std::chrono::seconds(60);
+  const auto text = request.parameter("timeout");
+  if (!text) return Groups::default_timeout;
+  const auto given = parse_duration(*text);
+  if (given && *given >= shortest && *given <= longest) return *given;
+  refuse_value("timeout", *text, duration_text(shortest) + " to " + duration_text(longest));
+  return {};
+}
+
+std::optional<std::uint64_t> Call::since(std::string_view allowed) {
+  // The header wins: a browser that reconnects repeats the URL, with what it said at first.
+  const std::string_view last_seen = request.header("Last-Event-ID").value_or("");
+  if (!last_seen.empty()) return number("Last-Event-ID", last_seen, allowed);
+  if (const auto text = request.parameter("since")) return number("since", *text, allowed);
+  return std::nullopt;
+}
+
+std::uint64_t Call::number(std::string_view field, std::string_view text,
+                           std::string_view allowed) {
+  std::uint64_t value = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data(), end, value);
+  if (error != std::errc() || stopped != end) refuse_value(field, text, allowed);
+  return value;
+}
+
+api::JsonView Call::json(std::string_view wanted) {
+  const auto body = parsed.parse_in_place(request.body);
+  return body ? *body : parsed.adopt(body_tree(*this, wanted));
+}
+
+api::JsonView Call::object(std::string_view meant) {
+  const auto body = parsed.parse_in_place(request.body);
+  return body && body->is_object() ? *body : parsed.adopt(object_tree(meant));
+}
+
+nlohmann::ordered_json Call::object_tree(std::string_view meant) {
+  const std::string wanted = fmt::format("send a JSON object with {}", meant);
+  if (request.body.empty()) refuse(invalid_value("there is no body; " + wanted));
+  nlohmann::ordered_json body = body_tree(*this, wanted);
+  if (!body.is_object()) refuse(invalid_value("the body is not a JSON object; " + wanted));
+  return body;
+}
+
+void Call::expect_no_body() {
+  if (request.body.empty()) return;
+  const api::JsonView body = json("this path takes no body");
+  if (body.is_object() && body.empty()) return;
+  refuse(invalid_value("this path takes no body; allowed: nothing, or {}"));
+}
+
+void Call::expect_no_command(const GroupCheck& check) {
+  if (check.type != CheckType::command) return;
+  const std::string_view allowed = api::annotation<&GroupCheck::type>.allowed;
+  refuse(invalid_value(fmt::format(R"(found "command"; allowed: {})", allowed), "check.type"));
+}
+
+void Routes::add(std::string_view method, std::string_view pattern, Handler handler,
+                 http::Route terms) {
+  terms.method = method;
+  terms.pattern = pattern;
+  terms.handler = [context = context_, handler = std::move(handler),
+                   scope = scope_of_route(method, pattern), audit = audit_of_route(terms),
+                   is_open = terms.right == http::Right::open,
+                   may_stream = terms.streams || method == "GET"](
+                      const http::Request& request, const http::PathValues& path,
+                      const http::Responder& responder) {
+    Call call{*context, request, path, responder, anonymous_token()};
+    if (context->sign_in != nullptr && !is_open) admit(call, *context->sign_in, scope, may_stream);
+    if (call.is_refused) return;
+    begin_audit(audit, call);
+    handler(call);
+  };
+  router_.add(std::move(terms));
+}
+
+void Routes::add_older_change(std::string_view pattern, const Handler& handler, http::Route terms) {
+  terms.access = http::Access::changes;
+  if (context_->config()->settings.http_allow_get_mutations) add("GET", pattern, handler, terms);
+  add("POST", pattern, handler, std::move(terms));
+}
+
+}  // namespace rollcall::agent

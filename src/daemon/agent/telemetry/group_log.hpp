@@ -1,0 +1,15 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <memory>
+
+#include "daemon/agent/telemetry/log_queue.hpp"
+#include "rollcall/groups.hpp"
+
+namespace rollcall::agent {
+
+/// Logs the elections, hand-overs, removals and lost leases that member::GroupTrace picks.
+[[nodiscard]] Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& log);
+
+}  // namespace rollcall::agent

@@ -1,0 +1,197 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "daemon/agent/telemetry/log.hpp"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <climits>
+#include <cstdlib>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include <spdlog/pattern_formatter.h>
+#include <spdlog/sinks/basic_file_sink.h>
+#include <spdlog/sinks/dist_sink.h>
+#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/spdlog.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "daemon/agent/api/api_json.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+constexpr const char* text_pattern = "%Y-%m-%dT%H:%M:%S.%e%z %v";
+constexpr const char* bare_pattern = "%v";  // the whole line is made here
+/// "error" and a space.
+constexpr std::size_t level_columns = 6;
+
+std::string_view level_name(LogLevel level) {
+  constexpr std::array names = {"trace", "debug", "info", "warn", "error"};
+  return names.at(std::to_underlying(level));
+}
+
+/// See sd-daemon(3).
+const char* journal_priority(LogLevel level) {
+  constexpr std::array prefixes = {"<7>", "<7>", "<6>", "<4>", "<3>"};
+  return prefixes.at(std::to_underlying(level));
+}
+
+bool is_bare(const std::string& text) {
+  return !text.empty() && std::ranges::all_of(text, [](char c) {
+    return c > ' ' && c <= '~' && c != '"' && c != '=' && c != '\\';
+  });
+}
+
+/// One line whatever the text is.
+std::string one_line(std::string_view text) {
+  std::string line(text);
+  std::ranges::replace_if(line, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
+  return line;
+}
+
+std::string text_line(LogLevel level, std::string_view message, const LogFields& fields) {
+  std::string line(level_name(level));
+  line.resize(level_columns, ' ');
+  line += one_line(message);
+  if (!fields.empty()) line += " " + fields_text(fields);
+  return line;
+}
+
+std::string json_line(LogLevel level, std::string_view message, const LogFields& fields) {
+  LogFields line = {{"time", time_text(std::chrono::system_clock::now())},
+                    {"level", level_name(level)},
+                    {"message", message}};
+  if (fields.is_object()) line.update(fields);
+  return whole_json(line);
+}
+
+}  // namespace
+
+/// Child processes inherit JOURNAL_STREAM, so it counts only if it names standard error.
+bool is_stderr_the_journal() {
+  const char* const stream = std::getenv("JOURNAL_STREAM");  // NOLINT(concurrency-mt-unsafe)
+  struct stat file{};
+  return stream != nullptr && ::fstat(STDERR_FILENO, &file) == 0 &&
+         stream == std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino);
+}
+
+std::string fields_text(const LogFields& fields) {
+  std::string text;
+  for (const auto& [name, value] : fields.items()) {
+    if (!text.empty()) text += ' ';
+    text.append(name).append("=");
+    const bool is_word = value.is_string() && is_bare(value.get_ref<const std::string&>());
+    if (is_word) {
+      text += value.get_ref<const std::string&>();
+    } else {
+      text += value.is_number_unsigned() ? std::to_string(value.get<std::uint64_t>())
+                                         : whole_json(value);
+    }
+  }
+  return text;
+}
+
+/// The library only stamps lines and writes them; levels are filtered and named here.
+struct Log::Impl {
+  explicit Impl(const schema::Settings& settings)
+      : file(settings.log_file),
+        is_json(settings.log_format == schema::LogFormat::json),
+        least(settings.log_level) {
+    lines.flush_on(spdlog::level::info);
+    // The library's own words about a line that it could not write go nowhere: there is nowhere.
+    lines.set_error_handler([](const std::string&) {});
+  }
+
+  [[nodiscard]] const char* priority(LogLevel level) const {
+    return is_journal ? journal_priority(level) : "";
+  }
+
+  std::string line(LogLevel level, std::string_view message, const LogFields& fields) {
+    if (is_json) return priority(level) + json_line(level, message, fields);
+    const std::string text = text_line(level, message, fields);
+    if (is_journal) return priority(level) + text;  // the journal adds the time itself
+    spdlog::memory_buf_t stamped;
+    const std::lock_guard lock(stamp_mutex);
+    stamp.format({"", spdlog::level::info, text}, stamped);
+    return {stamped.data(), stamped.size()};
+  }
+
+  void write(LogLevel level, std::string_view message, const LogFields& fields) {
+    put(line(level, message, fields));
+  }
+
+  void put(const std::string& text) { lines.log(spdlog::level::info, spdlog::string_view_t(text)); }
+
+  std::string file;
+  bool is_json;
+  bool is_journal = file.empty() && is_stderr_the_journal();
+  std::atomic<LogLevel> least;
+  std::shared_ptr<spdlog::sinks::dist_sink_mt> sinks =
+      std::make_shared<spdlog::sinks::dist_sink_mt>();
+  spdlog::logger lines{"rollcall", sinks};
+  std::mutex stamp_mutex;
+  spdlog::pattern_formatter stamp{text_pattern, spdlog::pattern_time_type::local, ""};
+};
+
+Log::Log(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+Log::Log(Log&&) noexcept = default;
+Log& Log::operator=(Log&&) noexcept = default;
+Log::~Log() = default;
+
+std::expected<Log, std::string> Log::open(const schema::Settings& settings) {
+  Log log(std::make_unique<Impl>(settings));
+  if (auto opened = log.reopen(); !opened) return std::unexpected(std::move(opened).error());
+  return log;
+}
+
+void Log::write(LogLevel level, std::string_view message, const LogFields& fields) const {
+  if (level >= impl_->least) impl_->write(level, message, fields);
+}
+
+void Log::collect(std::string& lines, LogLevel level, std::string_view message,
+                  const LogFields& fields) const {
+  if (level < impl_->least) return;
+  const std::string line = impl_->line(level, message, fields);
+  // Up to this size, a pipe does not mix a write with those of other processes.
+  if (lines.size() + line.size() >= PIPE_BUF) flush(lines);
+  lines.append(lines.empty() ? "" : "\n").append(line);
+}
+
+void Log::flush(std::string& lines) const {
+  if (!lines.empty()) impl_->put(lines);
+  lines.clear();
+}
+
+void Log::warn_always(std::string_view message, const LogFields& fields) const {
+  impl_->write(LogLevel::warn, message, fields);
+}
+
+void Log::record(LogLevel level, LogFields fields) const {
+  if (level < impl_->least) return;
+  fields["time"] = time_text(std::chrono::system_clock::now());
+  impl_->put(impl_->priority(level) + whole_json(fields));
+}
+
+std::expected<void, std::string> Log::reopen() try {
+  spdlog::sink_ptr sink;
+  if (impl_->file.empty()) {
+    sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
+  } else {
+    sink = std::make_shared<spdlog::sinks::basic_file_sink_mt>(impl_->file);
+  }
+  sink->set_formatter(std::make_unique<spdlog::pattern_formatter>(bare_pattern));
+  impl_->sinks->set_sinks({std::move(sink)});
+  return {};
+} catch (const spdlog::spdlog_ex& error) {
+  return std::unexpected(error.what());
+}
+void Log::set_level(LogLevel level) {
+  impl_->least = level;
+}
+
+}  // namespace rollcall::agent

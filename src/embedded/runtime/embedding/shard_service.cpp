@@ -1,0 +1,186 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "embedded/runtime/embedding/shard_service.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "embedded/runtime/embedding/groups_copies.hpp"
+#include "embedded/runtime/embedding/groups_impl.hpp"
+#include "embedded/runtime/embedding/groups_requests.hpp"
+#include "protocol/registry/limits.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+using registry::ShardTable;
+
+static_assert(static_cast<int>(ShardMap::WorkerState::draining) ==
+                  static_cast<int>(registry::WorkerState::draining) &&
+              static_cast<int>(ShardMap::WorkerState::condemned) ==
+                  static_cast<int>(registry::WorkerState::condemned));
+
+Error no_shards_error(const std::string& group) {
+  return {ErrorCode::not_allowed, "the group '" + group + "' has no shards", "group"};
+}
+
+/// Null, and answered, for another implementation of Groups.
+template <class T>
+std::shared_ptr<AgreementLoop> loop_or_refuse(const Groups& groups,
+                                              const Groups::Callback<T>& done) {
+  if (const auto* const own = dynamic_cast<const GroupsImpl*>(&groups)) return own->shared_loop();
+  done(std::unexpected(Error{ErrorCode::not_allowed, "this member keeps no shards"}));
+  return nullptr;
+}
+
+/// On the agreement's thread, with a registry that is up to date or has version 5.
+void submit_for_worker(AgreementLoop& loop, const LeaseHolder& worker,
+                       const registry::Action& action, Duration timeout,
+                       const Groups::Callback<GroupOutcome>& answer) {
+  // Then no group has shards, and the command would only shut out older members.
+  if (!loop.registry().has_version_5()) {
+    return answer(std::unexpected(no_shards_error(worker.group)));
+  }
+  submit_when_known(loop, action, timeout, [&loop, worker, answer](const auto& result) {
+    if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
+    if (result->status == registry::Status::other_terms) {
+      return answer(std::unexpected(no_shards_error(worker.group)));
+    }
+    if (result->status == registry::Status::no_such_member) {
+      return answer(std::unexpected(
+          Error{ErrorCode::unknown_member,
+                "the group '" + worker.group + "' has no worker '" + worker.id + "'", "id"}));
+    }
+    answer(to_outcome(*result, worker.group, worker.id));
+  });
+}
+
+void post_for_worker(const std::shared_ptr<AgreementLoop>& shared, const LeaseHolder& worker,
+                     registry::Action action, Duration timeout,
+                     Groups::Callback<GroupOutcome> done) {
+  if (auto checked = check_client(worker.group, worker.id); !checked) {
+    return done(std::unexpected(std::move(checked).error()));
+  }
+  const auto submit = [worker, action = std::move(action), timeout](AgreementLoop& loop,
+                                                                    const auto& answer) {
+    submit_for_worker(loop, worker, action, timeout, answer);
+  };
+  run<Priority::urgent>(shared, std::move(done),
+                        [submit, timeout](AgreementLoop& loop, auto answer) {
+                          if (loop.registry().has_version_5()) return submit(loop, answer);
+                          after_read(loop, timeout, std::move(answer), submit);
+                        });
+}
+
+registry::SetWorker state_command(const LeaseHolder& worker, ShardMap::WorkerState state) {
+  return {{worker.group, worker.id, worker.incarnation}, static_cast<registry::WorkerState>(state)};
+}
+
+Duration stuck_time(const AgreementLoop& loop, const registry::Group& group, std::uint64_t worker) {
+  const Instant since = loop.agreement().stuck_since(group.name(), worker);
+  return since == never ? Duration::zero() : current_instant() - since;
+}
+
+void fill_shard_map(ShardMap& map, const registry::Group& group, const AgreementLoop& loop) {
+  map.shards.resize(group.terms().shards);
+  for (std::uint32_t number = 0; number < map.shards.size(); ++number) {
+    map.shards[number].shard = number;
+  }
+  if (group.shards() == nullptr) return;
+  for (const auto& [standing, worker] : group.shards()->workers()) {
+    GroupMemberSpec spec =
+        to_public(group.members().at(standing), group.name(), loop.registry()).spec;
+    for (const std::uint32_t number : worker.shards) {
+      const ShardTable::Shard& shard = group.shards()->shards()[number];
+      map.shards[number] = {number, spec.id, shard.token, shard.is_asked};
+    }
+    map.workers.push_back({.id = std::move(spec.id),
+                           .address = std::move(spec.address),
+                           .meta = std::move(spec.meta),
+                           .state = static_cast<ShardMap::WorkerState>(worker.state),
+                           .shards = static_cast<std::uint32_t>(worker.shards.size()),
+                           .asked = static_cast<std::uint32_t>(worker.asked),
+                           .stuck_for = stuck_time(loop, group, standing)});
+  }
+  std::ranges::sort(map.workers, {}, &ShardMap::Worker::id);
+}
+
+ShardSummary summarise_shards(const registry::Group& group, const AgreementLoop& loop) {
+  ShardSummary summary{.group = group.name(),
+                       .view = group.number(),
+                       .count = group.terms().shards,
+                       .workers = static_cast<std::uint32_t>(group.size()),
+                       .unowned = group.terms().shards};
+  if (group.shards() == nullptr) return summary;
+  summary.unowned = static_cast<std::uint32_t>(group.shards()->unowned());
+  summary.moves = group.shards()->moves();
+  for (const auto& [standing, worker] : group.shards()->workers()) {
+    if (worker.state == registry::WorkerState::condemned) ++summary.condemned;
+    if (worker.state == registry::WorkerState::draining) ++summary.draining;
+    summary.asked += static_cast<std::uint32_t>(worker.asked);
+    summary.stuck_for = std::max(summary.stuck_for, stuck_time(loop, group, standing));
+  }
+  return summary;
+}
+
+}  // namespace
+
+void ShardService::release(const std::string& group, const std::string& id,
+                           const std::vector<HeldShard>& shards,
+                           Groups::Callback<GroupOutcome> done) const {
+  const auto loop = loop_or_refuse(groups_, done);
+  if (!loop) return;
+  if (shards.size() > registry::shards_per_group_max) {
+    return done(std::unexpected(invalid_option(
+        "shards", "found " + std::to_string(shards.size()) + "; allowed: at most 4096")));
+  }
+  registry::ReleaseShards command{.group = group, .id = id, .grants = {}};
+  for (const HeldShard& one : shards) command.grants.push_back({one.shard, one.token});
+  post_for_worker(loop, {group, id}, std::move(command), timeout_, std::move(done));
+}
+
+void ShardService::set_state(const LeaseHolder& worker, ShardMap::WorkerState state,
+                             Groups::Callback<GroupOutcome> done) const {
+  const auto loop = loop_or_refuse(groups_, done);
+  if (!loop) return;
+  post_for_worker(loop, worker, state_command(worker, state), timeout_, std::move(done));
+}
+
+void set_worker_state(AgreementLoop& loop, const LeaseHolder& worker, ShardMap::WorkerState state,
+                      Groups::Timeout timeout, const Groups::Callback<GroupOutcome>& done) {
+  submit_for_worker(loop, worker, state_command(worker, state), timeout, done);
+}
+
+void ShardService::map(const std::string& group, Consistency consistency, IfNone if_none,
+                       Groups::Callback<ShardMap> done) const {
+  const auto shared = loop_or_refuse(groups_, done);
+  if (!shared) return;
+  const auto copy = [group, consistency, if_none](AgreementLoop& loop, const auto& answer) {
+    const registry::Group* const found = loop.registry().find(group);
+    if (if_none == IfNone::refuse && (found == nullptr || found->terms().shards == 0)) {
+      return answer(
+          std::unexpected(found == nullptr ? missing_group(loop, group) : no_shards_error(group)));
+    }
+    ShardMap result{.group = group,
+                    .view = found == nullptr ? 0 : found->number(),
+                    .stale_for = age_of_read(loop, consistency)};
+    if (found != nullptr) fill_shard_map(result, *found, loop);
+    answer(std::move(result));
+  };
+  run_read(shared, {consistency, timeout_, subject_of(group)}, std::move(done), copy);
+}
+
+void ShardService::summaries(Groups::Callback<std::vector<ShardSummary>> done) const {
+  const auto shared = loop_or_refuse(groups_, done);
+  if (!shared) return;
+  const auto copy = [](AgreementLoop& loop, const auto& answer) {
+    std::vector<ShardSummary> list;
+    for (const std::string_view name : loop.registry().sharded_groups()) {
+      list.push_back(summarise_shards(*loop.registry().find(name), loop));
+    }
+    answer(std::move(list));
+  };
+  run_read(shared, {Consistency::local, timeout_, cluster_subject}, std::move(done), copy);
+}
+
+}  // namespace rollcall::runtime

@@ -1,0 +1,135 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "embedded/runtime/storage/kept_settings.hpp"
+
+#include <array>
+#include <charconv>
+#include <utility>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/schema/cluster.hpp"
+#include "base/schema/values.hpp"
+#include "base/text.hpp"
+#include "protocol/wire/messages.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+template <class Number>
+bool read_number(const std::string& text, Number& to) {
+  const char* const end = text.data() + text.size();
+  const auto read = std::from_chars(text.data(), end, to);
+  return read.ec == std::errc{} && read.ptr == end;
+}
+
+/// All numbers as members tell them to one another. Those of keys that this version does not know
+/// are for the version after an upgrade.
+std::string numbers_text(const core::VersionedSettings& all) {
+  std::string text;
+  for (const std::uint64_t value : schema::numbers_of(all.settings)) {
+    text += std::to_string(value) + ",";
+  }
+  for (const std::uint64_t value : all.more) text += std::to_string(value) + ",";
+  return text;
+}
+bool read_numbers(std::string_view text, core::VersionedSettings& all) {
+  std::vector<std::uint64_t> numbers;
+  while (!text.empty()) {
+    const std::size_t size = text.find(',');
+    std::uint64_t value = 0;
+    const bool is_number =
+        size != std::string_view::npos && read_number(std::string(text.substr(0, size)), value);
+    if (!is_number || numbers.size() >= wire::settings_count_max) return false;
+    numbers.push_back(value);
+    text.remove_prefix(size + 1);
+  }
+  all.settings = schema::from_numbers(numbers).value_or(all.settings);
+  all.more = schema::unknown_numbers(numbers);
+  return true;
+}
+
+/// One row that is about the settings as a whole.
+struct Row {
+  std::string_view name;
+  std::string (*write)(const core::VersionedSettings&);
+  bool (*read)(const std::string&, core::VersionedSettings&);
+};
+constexpr auto rows_of_all = std::to_array<Row>({
+    {"numbers", numbers_text,
+     [](const std::string& text, core::VersionedSettings& all) { return read_numbers(text, all); }},
+    {"version",
+     [](const core::VersionedSettings& all) { return std::to_string(all.version.number); },
+     [](const std::string& text, core::VersionedSettings& all) {
+       return read_number(text, all.version.number);
+     }},
+    {"origin", [](const core::VersionedSettings& all) { return to_text(all.version.origin); },
+     [](const std::string& text, core::VersionedSettings& all) {
+       const auto origin = parse_life_id(text);
+       all.version.origin = origin.value_or(LifeId{});
+       return origin.has_value();
+     }},
+    {"by", [](const core::VersionedSettings& all) { return all.by; },
+     [](const std::string& text, core::VersionedSettings& all) {
+       all.by = text;
+       return text.empty() || is_valid_name(text);
+     }},
+    {"scope",
+     [](const core::VersionedSettings& all) {
+       return std::string(all.is_local ? "local" : "cluster");
+     },
+     [](const std::string& text, core::VersionedSettings& all) {
+       all.is_local = text == "local";
+       return all.is_local || text == "cluster";
+     }},
+});
+
+/// As in a configuration file, but with zero as a number: version 0.1 reads no word for it.
+std::string kept_text(const schema::Settings& settings, const schema::Key& key) {
+  std::string text = schema::value_text(settings, key);
+  if (text.empty() || text != schema::zero_word(key)) return text;
+  return std::holds_alternative<schema::DurationField>(key.field) ? "0s" : "0";
+}
+bool read_kept(const std::string& text, const schema::Key& key, schema::Settings& into) {
+  const std::string_view word = schema::zero_word(key);
+  const bool is_zero = !word.empty() && (text == "0" || text == "0s");
+  return schema::assign(into, key, is_zero ? word : text).has_value();
+}
+
+std::unexpected<std::string> no_value(std::string_view row, const std::string& text) {
+  return std::unexpected(std::string(row) + " is '" + text + "'");
+}
+
+}  // namespace
+
+SettingRows to_rows(const core::VersionedSettings& settings) {
+  SettingRows rows;
+  for (const Row& row : rows_of_all) rows.emplace(row.name, row.write(settings));
+  const schema::Settings all = schema::settings_with(settings.settings);
+  for (const schema::Key* const key : schema::cluster_keys()) {
+    rows.emplace(key->name, kept_text(all, *key));
+  }
+  return rows;
+}
+
+std::expected<core::VersionedSettings, std::string> from_rows(const SettingRows& rows) {
+  core::VersionedSettings settings;
+  for (const Row& row : rows_of_all) {
+    const auto found = rows.find(row.name);
+    if (found == rows.end() || row.read(found->second, settings)) continue;
+    return no_value(row.name, found->second);
+  }
+  // An earlier version had no row for a key that is new here, but perhaps its number.
+  schema::Settings all = schema::settings_with(settings.settings);
+  for (const schema::Key* const key : schema::cluster_keys()) {
+    const auto found = rows.find(key->name);
+    if (found == rows.end() || read_kept(found->second, *key, all)) continue;
+    return no_value(key->name, found->second);
+  }
+  settings.settings = schema::cluster_settings(all);
+  const bool is_nobodys = settings.by.empty() || settings.version.origin.is_nobody();
+  if (settings.version.number > 0 && is_nobodys) return std::unexpected("they were never changed");
+  return settings;
+}
+
+}  // namespace rollcall::runtime

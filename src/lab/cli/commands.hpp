@@ -1,0 +1,13 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "system/terminal/commands.hpp"
+
+/// The commands of `rollcall-lab`.
+namespace rollcall::cli {
+
+void add_simulate_commands(CLI::App& program, Invocation& invocation);  // simulate
+void add_plan_command(CLI::App& program, Invocation& invocation);       // plan
+
+}  // namespace rollcall::cli

@@ -1,7 +1,0 @@
-// SPDX-FileCopyrightText: The rollcall authors
-// SPDX-License-Identifier: Apache-2.0
-#include "lab_cli/program.hpp"
-
-int main(int argc, char** argv) {
-  return rollcall::cli::run_rollcall_lab(argc, argv);
-}

@@ -1,0 +1,265 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/member/local_member.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocol/wire/stream.hpp"
+
+namespace rollcall::member {
+namespace {
+
+constexpr Duration disk_warning_interval = std::chrono::minutes(1);
+
+core::Config node_config(Setup& setup, const std::optional<IdentityNotary>& notary,
+                         core::Lineage& lineage) {
+  core::Config config = std::move(setup.config);
+  if (!setup.services.empty() || !setup.saved_services.empty()) {
+    config.tags.emplace(services_tag, "");
+  }
+  config.lineage = &lineage;
+  if (lineage.is_established()) config.tags.emplace(core::Lineage::tag, lineage.tag_text());
+  if (notary) config.notary = &*notary;
+  return config;
+}
+
+}  // namespace
+
+LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
+    : identity_(setup.identity),
+      notary_(identity_.own ? std::optional<IdentityNotary>(identity_.own) : std::nullopt),
+      lineage_(setup.config.name, setup.saved_lineage),
+      node_(node_config(setup, notary_, lineage_), setup.boot, setup.seed, now),
+      context_(node_, setup.has_directory),
+      keys_(context_, setup.keys, identity_.own),
+      services_(context_, std::move(setup.services), setup.saved_services),
+      events_(context_, setup.boot, wall_time),
+      coordinates_(context_, setup.seed + 4),
+      query_server_(context_, identity_),
+      query_client_(context_, identity_, query_server_),
+      log_bridge_(context_, setup.has_log),
+      arrival_(context_, {.remembers_peers = !setup.saved_peers.empty(),
+                          .may_be_first = setup.may_be_first,
+                          .seeds = setup.seeds}) {
+  set_wall_clock(now, wall_time);
+  if (!setup.is_boot_stored) context_.persister.put(core::PersistBoot{setup.boot});
+  node_.set_homes(std::move(setup.seeds), std::move(setup.saved_peers));
+  if (setup.saved_settings) node_.set_settings(*setup.saved_settings);
+}
+
+void LocalMember::set_wall_clock(Instant now, WallTime wall_time) {
+  context_.epoch = wall_time.time_since_epoch() - now.time_since_epoch();
+}
+
+// --- One input -------------------------------------------------------------------------------
+
+/// Extensions may give the node commands, whose effects are looked at in turn.
+template <class Input>
+void LocalMember::handle(Instant now, Effects& effects, Input input) {
+  context_.now = now;
+  context_.effects = &effects;
+  std::size_t next = effects.list().size();
+  input();
+  while (next < effects.list().size()) on_node_effect(effects.list()[next++]);
+  finish_input(next);
+}
+
+/// The effect may move when an extension adds another, so what is needed of it is copied.
+void LocalMember::on_node_effect(const core::Effect& effect) {
+  if (const auto* const event = std::get_if<core::Publish>(&effect)) {
+    if (event->kind != EventType::member_failed && event->kind != EventType::member_leave) return;
+    const LifeId life = event->life.id;
+    for (Extension* const extension : extensions_) extension->on_gone(life);
+  } else if (const auto* const told = std::get_if<core::FactsTold>(&effect)) {
+    const auto [topic, name] = *told;
+    for (Extension* const extension : extensions_) extension->on_facts(topic, name);
+  } else if (const auto* const done = std::get_if<core::CommandDone>(&effect)) {
+    on_node_answer(*done);
+  } else if (const auto* const reply = std::get_if<core::Reply>(&effect)) {
+    if (reply->then == core::AfterReply::close) query_server_.close(reply->id);
+  } else if (const auto* const boot = std::get_if<core::PersistBoot>(&effect)) {
+    context_.persister.put(*boot);
+  } else if (const auto* const peers = std::get_if<core::PersistPeers>(&effect)) {
+    context_.persister.put(*peers);
+  } else if (const auto* const settings = std::get_if<core::PersistSettings>(&effect)) {
+    context_.persister.put(*settings);
+  }
+}
+
+void LocalMember::on_node_answer(const core::CommandDone& done) {
+  if (done.id == unanswered) return;
+  if (done.id == settings_command_ && done.result == core::CommandResult::done) {
+    return context_.answer_when_stored<core::PersistSettings>(done.id, done);
+  }
+  context_.answer(done.id, done);
+}
+
+void LocalMember::finish_input(std::size_t next_effect) {
+  handshake_ = {};
+  warn_of_failed_joins();
+  std::vector<core::Slot> changed = node_.take_changed_members();
+  for (Extension* const extension : extensions_) extension->after_input(changed);
+  const auto& effects = *context_.effects;
+  while (next_effect < effects.list().size()) on_node_effect(effects.list()[next_effect++]);
+  for (const core::Slot slot : long_suspects_.take_added()) changed.push_back(slot);
+  for (const core::Slot slot : restarts_.take_expired()) changed.push_back(slot);
+  for (const core::Slot slot : changed) {
+    const std::size_t index = core::index_of(slot);
+    if (index >= is_changed_.size()) is_changed_.resize(index + 1);
+    if (!is_changed_[index]) changed_.push_back(slot);
+    is_changed_[index] = true;
+  }
+  if (auto write = context_.persister.next_write(context_.now)) context_.add(std::move(*write));
+  next_deadline_ = std::min(node_.next_deadline(), context_.persister.next_deadline());
+  for (const Extension* const extension : extensions_) {
+    next_deadline_ = std::min(next_deadline_, extension->next_deadline());
+  }
+}
+
+/// Nobody waits for the outcome of tries in the background, so readers are warned.
+void LocalMember::warn_of_failed_joins() {
+  if (node_.phase() == Phase::joined) return join_news_.forget();
+  const core::JoinTrouble& trouble = node_.join_trouble();
+  if (std::exchange(failed_joins_, trouble.number) == trouble.number) return;
+  if (auto news = join_news_.next(trouble.attempts, context_.now)) context_.warn(std::move(*news));
+}
+
+std::vector<core::Slot> LocalMember::take_changed_members() {
+  for (const core::Slot slot : changed_) is_changed_[core::index_of(slot)] = false;
+  return std::exchange(changed_, {});
+}
+
+// --- Inputs ----------------------------------------------------------------------------------
+
+void LocalMember::start(Instant now, Effects& effects) {
+  handle(now, effects, [&] {
+    node_.start(now, effects);
+    for (Extension* const extension : extensions_) extension->start();
+  });
+}
+
+void LocalMember::stop(Instant now, Effects& effects) {
+  context_.now = now;
+  context_.effects = &effects;
+  services_.stop();
+  for (Persist& value : context_.persister.stop()) context_.add(std::move(value));
+}
+
+void LocalMember::on_command(CommandId id, const Command& command, Instant now, Effects& effects) {
+  handle(now, effects, [&] {
+    for (Extension* const extension : extensions_) {
+      if (extension->on_command(id, command)) return;
+    }
+    const auto& for_node = std::get<core::Command>(command);
+    const auto* const change = std::get_if<core::ChangeSettingsCommand>(&for_node);
+    if (change != nullptr && change->scope == SettingsScope::cluster) settings_command_ = id;
+    context_.give_node(for_node, id);
+  });
+}
+
+void LocalMember::on_stored(const WriteResult& result, Instant now, Effects& effects) {
+  handle(now, effects, [&] {
+    const Persist& value = context_.persister.writing();
+    for (Extension* const extension : extensions_) extension->on_stored(value, result);
+    // KeyRotation has its own words for the key file.
+    const bool is_key_file = std::holds_alternative<PersistKeyFile>(value);
+    // A log id that is stored already is not written again.
+    const bool is_written = result && !std::holds_alternative<PersistLog>(value);
+    if (!is_key_file && !result && now >= next_disk_warning_) {
+      next_disk_warning_ = now + disk_warning_interval;
+      context_.warn(result.error().message);
+    } else if (!is_key_file && is_written && next_disk_warning_ != Instant()) {
+      next_disk_warning_ = Instant();
+      context_.warn("the data directory accepts writes again");
+    }
+    context_.persister.on_stored(result, now);
+  });
+}
+
+void LocalMember::on_deadline(Instant now, Effects& effects) {
+  handle(now, effects, [&] {
+    if (now >= node_.next_deadline()) node_.on_deadline(now, effects);
+    for (Extension* const extension : extensions_) extension->on_deadline();
+    context_.persister.on_deadline(now);
+  });
+}
+
+void LocalMember::on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
+                              core::LinkId link) {
+  handle(now, effects, [&] { node_.on_datagram(from, datagram, now, effects, link); });
+}
+
+void LocalMember::on_link(const core::LinkNews& news, Instant now, Effects& effects) {
+  handle(now, effects, [&] { node_.on_link(news, now, effects); });
+}
+
+void LocalMember::on_unreachable(const Address& to, core::Unreachable what, Instant now,
+                                 Effects& effects) {
+  handle(now, effects, [&] { node_.on_unreachable(to, what, now, effects); });
+}
+
+void LocalMember::on_request(core::StreamId id, const Address& from, Bytes frame, Instant now,
+                             Effects& effects) {
+  handle(now, effects, [&] {
+    if (wire::is_question(frame)) return query_server_.on_request(id, frame, handshake_);
+    node_.on_request(id, from, frame, now, effects);
+  });
+}
+
+void LocalMember::on_stream_closed(core::StreamId id, core::CloseReason reason, Instant now,
+                                   Effects& effects) {
+  handle(now, effects, [&] {
+    if (!query_server_.close(id)) node_.on_stream_closed(id, reason, now, effects);
+  });
+}
+
+void LocalMember::on_exchange_reply(core::ExchangeId id, Bytes frame, Instant now,
+                                    Effects& effects) {
+  handle(now, effects, [&] {
+    if (is_query(id)) return query_client_.on_reply(id, frame, handshake_);
+    node_.on_exchange_reply(id, frame, now, effects);
+  });
+}
+
+void LocalMember::on_exchange_failed(core::ExchangeId id, core::ExchangeError error, Instant now,
+                                     Effects& effects) {
+  handle(now, effects, [&] {
+    if (is_query(id)) return query_client_.on_failed(id, error);
+    node_.on_exchange_failed(id, error, now, effects);
+  });
+}
+
+void LocalMember::on_watch_opened(core::WatchId id, Bytes frame, Instant now, Effects& effects) {
+  handle(now, effects, [&] { node_.on_watch_opened(id, frame, now, effects); });
+}
+
+void LocalMember::on_watch_closed(core::WatchId id, core::CloseReason reason, Instant now,
+                                  Effects& effects) {
+  handle(now, effects, [&] { node_.on_watch_closed(id, reason, now, effects); });
+}
+
+void LocalMember::on_resolved(core::ResolveId id, std::span<const Address> addresses,
+                              core::ResolveError error, Instant now, Effects& effects) {
+  handle(now, effects, [&] { node_.on_resolved(id, addresses, error, now, effects); });
+}
+
+void LocalMember::on_hosts(std::span<const HostPort> hosts, Instant now, Effects& effects) {
+  handle(now, effects, [&] { node_.on_hosts(hosts, now, effects); });
+}
+
+std::expected<Address, wire::RefusalCode> LocalMember::admit(const LifeId& life,
+                                                             std::string_view name, Bytes handshake,
+                                                             std::string_view proof) const {
+  const core::MemberTable& members = node_.members();
+  const auto slot = members.find(life);
+  if (!slot || members.at(*slot).name != name) {
+    return std::unexpected(wire::RefusalCode::not_joined);
+  }
+  if (!identity_.believes(seal::StreamIdentity::opener, name, handshake, proof)) {
+    return std::unexpected(wire::RefusalCode::unproven);
+  }
+  return members.at(*slot).address;
+}
+
+}  // namespace rollcall::member

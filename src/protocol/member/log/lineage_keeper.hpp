@@ -1,0 +1,28 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "protocol/gossip/membership/lineage.hpp"
+#include "protocol/member/extension.hpp"
+
+namespace rollcall::member {
+
+/// Establishes the node's core::Lineage, feeds it the members' names, advertises it and stores it.
+class LineageKeeper final : public Extension {
+ public:
+  LineageKeeper(Context& context, core::Lineage& lineage)
+      : Extension(context),
+        lineage_(lineage),
+        advertised_(lineage.ids()) {}
+
+  bool on_command(CommandId id, const Command& command) override;
+  void after_input(std::span<const core::Slot> changed) override;
+  [[nodiscard]] Instant next_deadline() const override { return store_at_; }
+
+ private:
+  core::Lineage& lineage_;
+  core::Lineage::Ids advertised_;
+  Instant store_at_ = never;
+};
+
+}  // namespace rollcall::member

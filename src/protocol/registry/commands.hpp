@@ -1,0 +1,223 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/bytes.hpp"
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "protocol/registry/types.hpp"
+
+/// What can be proposed to the log, and its bytes.
+///
+/// Layout (big-endian): version (1 byte), kind (1), request (client 16, sequence 8, answered_below
+/// 8), then the kind's fields. One command has one form: encode(decode(bytes)) == bytes.
+namespace rollcall::registry {
+
+/// The latest version of the layout, of the limits and of what the commands do. A command carries
+/// the first version that has it. A replica that meets a later one must not guess; see
+/// Registry::apply().
+inline constexpr std::uint8_t command_version = 6;
+
+/// Identifies one request of one client, so that a retry is answered without being executed again.
+///
+/// The client is the part that retries: an agent that forwards, or a library. Its sequence begins
+/// at 1 and increases by one per request. `answered_below` says that the answers to all lower
+/// sequences have arrived, so they can be forgotten; it is 1 at first.
+struct RequestId {
+  LifeId client;  // nobody: not a request of anyone who would retry; done as often as committed
+  std::uint64_t sequence = 0;
+  std::uint64_t answered_below = 0;
+
+  auto operator<=>(const RequestId&) const = default;
+};
+
+/// A client joins a group, or renews what is known of it.
+struct Join {
+  std::string group;
+  MemberSpec member;
+  Terms terms = {};
+
+  auto operator<=>(const Join&) const = default;
+};
+
+/// A client leaves by its own word.
+struct Leave {
+  std::string group;
+  std::string id;
+  Life life;  // nobody: whichever is there
+
+  auto operator<=>(const Leave&) const = default;
+};
+
+/// A member of a group.
+struct MemberName {
+  std::string group;
+  std::string id;
+  /// Its Member::since, which no other member of that id has. 0: whichever has the id now.
+  std::uint64_t incarnation = 0;
+
+  auto operator<=>(const MemberName&) const = default;
+};
+
+/// One lease, by the join that granted it: a member that has joined again is another.
+struct LeaseName {
+  std::string group;
+  std::string id;
+  std::uint64_t granted = 0;
+
+  auto operator<=>(const LeaseName&) const = default;
+};
+
+/// The leader's decision that leases have run out, or that checks were missed. Who has joined
+/// again since is left alone.
+struct Evict {
+  Cause cause = Cause::expired;  // expired, check_failed or removed
+  std::vector<LeaseName> leases;
+
+  auto operator<=>(const Evict&) const = default;
+};
+
+/// A client leaves, unless its id was joined again since. It is a removal that names the lease
+/// twice, so that members of every version apply it; its cause is `left`.
+inline Evict release_of(const LeaseName& lease) {
+  return {Cause::removed, {lease, lease}};
+}
+
+/// The same by a client that could not renew its lease in time; its cause is `expired`.
+inline Evict lapse_of(const LeaseName& lease) {
+  return {Cause::expired, {lease, lease}};
+}
+
+struct ClusterRemoval {
+  std::string id;
+  Life life;                    // this life alone
+  Cause cause = Cause::failed;  // left, failed or removed
+
+  auto operator<=>(const ClusterRemoval&) const = default;
+};
+
+/// The leader's changes of the group `cluster`: all of them are one view.
+struct ChangeCluster {
+  std::vector<ClusterRemoval> removed;
+  std::vector<MemberSpec> joined;  // each with a life, and without a lease or a check
+  /// Since version 3. After the changes above, this member swaps places with the first, and leads.
+  std::string leader = {};
+
+  auto operator<=>(const ChangeCluster&) const = default;
+};
+
+/// Ensures that view numbers which were used elsewhere are not used again here: in another log that
+/// was met, or in entries that were lost when an operator recovered or restored this log. All
+/// groups continue at `floor`, or at renumber_step above their present number, whichever is higher.
+/// All members count as newly joined, because holders of a fencing token need the new one. Each
+/// other log causes this once, and once more when it gets a leader after having had none.
+struct Renumber {
+  std::uint64_t floor = 0;  // by the clock: seconds since 1970, times renumber_step
+  LifeId log;               // the other log, or the one that was lost
+  bool is_led = false;      // it gives numbers now
+  /// Since version 3. Members keep the view that they joined with, and so leaders their tokens.
+  bool keeps_holders = false;
+
+  auto operator<=>(const Renumber&) const = default;
+};
+
+/// By a clock that stands at this time since 1970.
+std::uint64_t renumber_floor(Duration since_1970);
+
+/// A worker has stopped working on these shards. Grants that it does not have are skipped, so a
+/// release can be repeated.
+struct ReleaseShards {
+  std::string group;
+  std::string id;
+  std::vector<Grant> grants;
+
+  auto operator<=>(const ReleaseShards&) const = default;
+};
+
+/// Drains a worker, or ends that. The leader condemns one with it, which has no effect if the
+/// worker has released all that it was asked for meanwhile.
+struct SetWorker {
+  MemberName worker;
+  WorkerState state = WorkerState::active;
+
+  auto operator<=>(const SetWorker&) const = default;
+};
+
+/// The leader's decision that it is time to ask for ShardTable::next_asks().
+struct Rebalance {
+  std::string group;
+
+  auto operator<=>(const Rebalance&) const = default;
+};
+
+using Action =
+    std::variant<Join, Leave, Evict, ChangeCluster, Renumber, ReleaseShards, SetWorker, Rebalance>;
+
+/// Whether it has to do with shards or a limit, or names a group with '/' or ':'. Members of
+/// earlier releases stop at such a command.
+bool needs_version_5(const Action& action);
+bool needs_version_5(std::string_view group, const Terms& terms = {});
+
+/// The claim in a join's meta (base/leading.hpp); empty if it has none.
+std::string_view claim_of(const Join& join);
+
+/// Whether the rules of version 6 matter to it; see Registry::has_version_6(). It also works
+/// without them.
+bool wants_version_6(const Action& action);
+
+struct Command {
+  RequestId request;
+  Action action;
+  /// Version 4 of Join and ChangeCluster, which may use the higher limits. Members of earlier
+  /// releases stop at it, so it is used only after the ordinary command has met a limit. A join
+  /// of version 5 always has the higher limits, and does not set this.
+  bool is_wide = false;
+  /// Version 6, which switches the registry to the rules of that version for good. Only for an
+  /// action that wants_version_6(), and only if all members can apply it.
+  bool begins_version_6 = false;
+
+  auto operator<=>(const Command&) const = default;
+};
+
+enum class CommandError : std::uint8_t {
+  too_new,    // of a later version: this program is too old to judge it
+  too_large,  // above command_bytes_max
+  malformed,  // cut short, too long, or with a value that no rule allows
+};
+std::string_view to_text(CommandError error);
+
+/// The decoder is total: any bytes yield either a valid command or an error. Bytes from other
+/// members are decoded before they are proposed, so that only valid ones reach the log.
+std::expected<Command, CommandError> decode_command(Bytes bytes);
+/// Reuses the memory that `command` has.
+std::expected<void, CommandError> decode_command(Bytes bytes, Command& command);
+
+/// Whose request a command is, read from its head alone; nothing: it has no whole head of this
+/// version. What decode_command() takes has the same request here.
+std::optional<RequestId> peek_request(Bytes bytes);
+
+/// Whether a member without users must act on this command: it changes the cluster, may give the
+/// member a client to check, or drains a lease.
+bool concerns_all_members(Bytes command);
+
+/// Visits the groups of clients that a command names, without decoding the rest of it.
+void for_each_group(Bytes command, const std::function<void(std::string_view)>& visit);
+
+/// Checked: what is encoded keeps every rule but the size, which the caller asks with
+/// is_small_enough() when it builds batches.
+ByteVector encode(const Command& command);
+/// Replaces `bytes`. This is for a caller that has checked the rules itself.
+void encode(const Command& command, ByteVector& bytes);
+bool is_small_enough(Bytes command);
+
+}  // namespace rollcall::registry

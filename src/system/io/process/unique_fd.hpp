@@ -1,0 +1,11 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "system/os/unique_fd.hpp"
+
+namespace rollcall::runtime {
+
+using os::UniqueFd;
+
+}  // namespace rollcall::runtime
