@@ -13,8 +13,8 @@
 #include <sys/resource.h>
 
 #include "base/samples.hpp"
-#include "lab/sim/checkers.hpp"
-#include "lab/sim/world.hpp"
+#include "lab/sim/checkers/checkers.hpp"
+#include "lab/sim/world/world.hpp"
 #include "member_counts.hpp"
 
 namespace rollcall::sim {

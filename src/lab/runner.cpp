@@ -10,7 +10,7 @@
 #include "lab/runner_faults.hpp"
 #include "lab/runner_meters.hpp"
 #include "lab/runner_verdict.hpp"
-#include "lab/sim/checkers.hpp"
+#include "lab/sim/checkers/checkers.hpp"
 #include "lab/sim/cluster.hpp"
 
 namespace rollcall::lab {

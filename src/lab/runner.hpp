@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "lab/scenario.hpp"
-#include "lab/sim/tally.hpp"
+#include "lab/sim/checkers/tally.hpp"
 
 namespace rollcall::lab {
 

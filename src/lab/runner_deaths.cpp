@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "lab/sim/checkers.hpp"
+#include "lab/sim/checkers/checkers.hpp"
 
 namespace rollcall::lab {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "lab/runner.hpp"
-#include "lab/sim/world.hpp"
+#include "lab/sim/world/world.hpp"
 
 namespace rollcall::lab {
 

@@ -14,8 +14,8 @@
 #include "base/documents/problem.hpp"
 #include "base/time.hpp"
 #include "lab/sim/cluster.hpp"
-#include "lab/sim/network.hpp"
-#include "lab/sim/world.hpp"
+#include "lab/sim/world/network.hpp"
+#include "lab/sim/world/world.hpp"
 #include "protocol/gossip/config.hpp"
 
 /// What a user can ask the simulator: a cluster, a network, trouble over time, and what must hold.

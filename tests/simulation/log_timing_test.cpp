@@ -4,7 +4,7 @@
 // The promises that depend on consensus::Timing, in virtual time.
 #include <gmock/gmock.h>
 
-#include "lab/sim/bounds.hpp"
+#include "lab/sim/checkers/allowed_times.hpp"
 #include "log_script_test.hpp"
 
 namespace rollcall::sim::agreement {

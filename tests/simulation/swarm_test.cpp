@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "lab/runner.hpp"
-#include "lab/sim/checkers_bounds.hpp"
+#include "lab/sim/checkers/bounds.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::lab {

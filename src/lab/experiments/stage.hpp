@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/prng.hpp"
-#include "lab/sim/world.hpp"
+#include "lab/sim/world/world.hpp"
 #include "protocol/gossip/config.hpp"
 
 namespace rollcall::lab {

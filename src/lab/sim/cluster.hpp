@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "lab/sim/checkers.hpp"
-#include "lab/sim/checkers_set.hpp"
-#include "lab/sim/world.hpp"
+#include "lab/sim/checkers/checkers.hpp"
+#include "lab/sim/checkers/set.hpp"
+#include "lab/sim/world/world.hpp"
 #include "protocol/gossip/config.hpp"
 
 namespace rollcall::sim {

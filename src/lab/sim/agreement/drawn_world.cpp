@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "lab/sim/bounds.hpp"
+#include "lab/sim/checkers/allowed_times.hpp"
 #include "protocol/gossip/membership/fake_notary.hpp"
 
 namespace rollcall::sim::agreement {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "lab/sim/streams.hpp"
+#include "lab/sim/world/streams.hpp"
 #include "protocol/member/log/stall_detector.hpp"
 
 namespace rollcall::sim::agreement {

@@ -10,7 +10,7 @@
 
 #include "base/bytes.hpp"
 #include "base/prng.hpp"
-#include "lab/sim/fabric.hpp"
+#include "lab/sim/world/fabric.hpp"
 
 namespace rollcall::sim::agreement {
 

@@ -14,7 +14,7 @@
 
 #include "lab/sim/agreement/disk.hpp"
 #include "lab/sim/agreement/observer.hpp"
-#include "lab/sim/world.hpp"
+#include "lab/sim/world/world.hpp"
 #include "protocol/consensus/coordinator/agreement.hpp"
 #include "protocol/member/commands.hpp"
 #include "protocol/member/log/agreement_front.hpp"

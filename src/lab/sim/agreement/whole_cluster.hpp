@@ -16,7 +16,7 @@
 #include "lab/sim/agreement/machine.hpp"
 #include "lab/sim/agreement/observer.hpp"
 #include "lab/sim/agreement/verdicts.hpp"
-#include "lab/sim/world.hpp"
+#include "lab/sim/world/world.hpp"
 
 namespace rollcall::sim::agreement {
 
