@@ -17,14 +17,14 @@ namespace {
 constexpr int repetitions = 30;
 constexpr std::size_t order_checked_max = 100;
 
-core::Config config_of(core::Profile profile) {
-  core::Config config;
+gossip::Config config_of(gossip::Profile profile) {
+  gossip::Config config;
   config.profile = profile;
   return config;
 }
 
-const char* name_of(core::Profile profile) {
-  return profile == core::Profile::swim ? "swim" : "rollcall";
+const char* name_of(gossip::Profile profile) {
+  return profile == gossip::Profile::swim ? "swim" : "rollcall";
 }
 
 double seconds(Duration duration) {
@@ -71,7 +71,7 @@ Times measure_detection(Cluster& cluster, const Fault& fault, Prng& prng) {
   return times;
 }
 
-void print_detection(core::Profile profile, std::size_t size, const Fault& fault) {
+void print_detection(gossip::Profile profile, std::size_t size, const Fault& fault) {
   const auto began = std::chrono::steady_clock::now();
   Cluster cluster({.size = size,
                    .world = {.seed = size},
@@ -108,26 +108,26 @@ void print_detections(const std::vector<std::size_t>& sizes) {
       "missed | × real time |\n|---|---|---|---|---|---|---|\n",
       repetitions);
   for (const Fault& fault : faults) {
-    for (const core::Profile profile : {core::Profile::rollcall, core::Profile::swim}) {
+    for (const gossip::Profile profile : {gossip::Profile::rollcall, gossip::Profile::swim}) {
       for (const std::size_t size : sizes) print_detection(profile, size, fault);
     }
   }
 }
 
-std::uint64_t total(const World& world, std::uint64_t core::Counters::* counter) {
+std::uint64_t total(const World& world, std::uint64_t gossip::Counters::* counter) {
   std::uint64_t sum = 0;
   for (const HostId host : world.hosts()) sum += world.node(host).counters().*counter;
   return sum;
 }
 
-void print_loss(core::Profile profile, double loss) {
+void print_loss(gossip::Profile profile, double loss) {
   Cluster cluster({.size = 20, .config = config_of(profile)});
   World& world = cluster.world();
   static_cast<void>(cluster.form());
   world.set_link({.loss = loss});
   world.run_for(5min);
-  const std::size_t failures = cluster.verdicts().count(core::EventKind::member_failed);
-  const std::uint64_t suspicions = total(world, &core::Counters::refutations);
+  const std::size_t failures = cluster.verdicts().count(gossip::EventKind::member_failed);
+  const std::uint64_t suspicions = total(world, &gossip::Counters::refutations);
   const LifeId life = cluster.life(HostId{7}).id;
   const Instant since = world.now();
   world.crash(HostId{7});
@@ -141,28 +141,28 @@ void print_losses() {
       "\nLoss on every link, each way; 20 members, 5 minutes; then one process crashes.\n\n"
       "| profile | loss | false failures | refutations | crash known to all, s |\n"
       "|---|---|---|---|---|\n");
-  for (const core::Profile profile : {core::Profile::rollcall, core::Profile::swim}) {
+  for (const gossip::Profile profile : {gossip::Profile::rollcall, gossip::Profile::swim}) {
     for (const double loss : {0.0, 0.2, 0.3}) print_loss(profile, loss);
   }
 }
 
-void print_load(core::Profile profile, std::size_t size) {
+void print_load(gossip::Profile profile, std::size_t size) {
   constexpr Duration span = 2min;
   Cluster cluster(
       {.size = size, .config = config_of(profile), .checks_order = size <= order_checked_max});
   World& world = cluster.world();
   static_cast<void>(cluster.form(5min));
   world.run_for(1min);
-  const std::uint64_t bytes = total(world, &core::Counters::bytes_sent);
-  const std::uint64_t datagrams = total(world, &core::Counters::datagrams_sent);
+  const std::uint64_t bytes = total(world, &gossip::Counters::bytes_sent);
+  const std::uint64_t datagrams = total(world, &gossip::Counters::datagrams_sent);
   const std::uint64_t streamed = world.stream_bytes();
   world.run_for(span);
   const double member_seconds = static_cast<double>(size) * seconds(span);
   std::printf(
       "| %s | %zu | %.2f | %.0f | %.0f |\n", name_of(profile), size,
-      static_cast<double>(total(world, &core::Counters::datagrams_sent) - datagrams) /
+      static_cast<double>(total(world, &gossip::Counters::datagrams_sent) - datagrams) /
           member_seconds,
-      static_cast<double>(total(world, &core::Counters::bytes_sent) - bytes) / member_seconds,
+      static_cast<double>(total(world, &gossip::Counters::bytes_sent) - bytes) / member_seconds,
       static_cast<double>(world.stream_bytes() - streamed) / member_seconds);
 }
 
@@ -172,7 +172,7 @@ void print_loads(const std::vector<std::size_t>& sizes) {
       "headers.\n\n"
       "| profile | members | datagrams | datagram bytes | stream bytes |\n"
       "|---|---|---|---|---|\n");
-  for (const core::Profile profile : {core::Profile::rollcall, core::Profile::swim}) {
+  for (const gossip::Profile profile : {gossip::Profile::rollcall, gossip::Profile::swim}) {
     for (const std::size_t size : sizes) print_load(profile, size);
   }
 }

@@ -71,7 +71,7 @@ Duration silent_loss(World& world, HostId host) {
   const LifeId life = world.node(host).life().id;
   Verdicts verdicts;
   world.observe([&, life](const Observation& seen) {
-    if (seen.event.kind != core::EventKind::member_failed || seen.event.life.id != life) return;
+    if (seen.event.kind != gossip::EventKind::member_failed || seen.event.life.id != life) return;
     ++verdicts.count;
     verdicts.last = seen.time;
   });
@@ -86,7 +86,7 @@ void measure(std::size_t members) {
   const double began = wall_seconds();
   World world({.seed = members});
   for (std::size_t i = 0; i < members; ++i) {
-    core::Config config;
+    gossip::Config config;
     config.name = sample::host_name(i);
     world.add_host(std::move(config));
   }

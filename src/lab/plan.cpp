@@ -69,7 +69,7 @@ Plan predict(const PlanQuestion& asked) {
                  asked.loss <= PlanQuestion::loss_max);
   PlanQuestion question = asked;
   question.config.suspicion_time = question.pause;
-  Plan plan = question.config.profile == core::Profile::swim
+  Plan plan = question.config.profile == gossip::Profile::swim
                   ? plan_of(question, SwimModel(question))
                   : plan_of(question, RollcallModel(question));
   plan.advice = advise(question);
@@ -79,7 +79,7 @@ Plan predict(const PlanQuestion& asked) {
 /// Each unanswered probe starts the growth again; an interval counts by the chance to get that far.
 Duration mean_auto_interval(double loss) {
   namespace pace = schema::probe_pace;
-  const double answered = std::pow(1 - loss, 2 * (1 + 1.0 / core::Prober::stray_every));
+  const double answered = std::pow(1 - loss, 2 * (1 + 1.0 / gossip::Prober::stray_every));
   double reached = 1;
   double mean = 0;
   for (Duration calm{}; pace::after_calm(calm) < pace::slowest; calm += pace::after_calm(calm)) {

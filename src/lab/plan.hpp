@@ -27,9 +27,9 @@ struct PlanQuestion {
   /// The usual round trip; its variation is taken as small beside the shortest wait of 100 ms.
   Duration rtt = 600us;
   /// The longest that a live member may fall silent without being taken for dead.
-  Duration pause = core::suspicion_time_auto;
+  Duration pause = gossip::suspicion_time_auto;
   /// Profile, intervals, helpers; in profile rollcall, the pause is its suspicion time.
-  core::Config config{};
+  gossip::Config config{};
 };
 
 /// A time that differs from one failure to the next.
@@ -76,7 +76,7 @@ struct Plan {
 };
 
 /// What to expect of the cluster. The question's values are within its bounds, and its config is
-/// one that core::validate() accepts.
+/// one that gossip::validate() accepts.
 [[nodiscard]] Plan predict(const PlanQuestion& asked);
 
 /// The mean of probe-interval auto at that loss, while no member comes, goes or changes.

@@ -27,7 +27,7 @@ Duration rounded_up(Duration duration, Duration unit) {
 }
 
 bool is_swim(const PlanQuestion& question) {
-  return question.config.profile == core::Profile::swim;
+  return question.config.profile == gossip::Profile::swim;
 }
 
 double suspicions_per_hour(const PlanQuestion& question) {

@@ -56,7 +56,7 @@ Duration RollcallModel::look_interval() const {
 
 double RollcallModel::judges() const {
   const auto on_ring =
-      std::max<std::size_t>(core::Context::ring_judges, question_.config.suspicion_reports + 1);
+      std::max<std::size_t>(gossip::Context::ring_judges, question_.config.suspicion_reports + 1);
   return std::min(number(on_ring) + 1, number(question_.members) - 1);
 }
 
@@ -74,10 +74,11 @@ double RollcallModel::repeats() const {
 
 /// Of the looks of the member that doubts, the last one has only just left when it speaks.
 double RollcallModel::looks_in_doubt() const {
-  const auto in_time = std::ceil(to_seconds(question_.pause / core::Suspicions::doubts_per_budget) /
-                                 to_seconds(look_interval()));
-  return std::clamp(in_time, number(core::Suspicions::looks_for_confirmation),
-                    number(core::Suspicions::looks_for_accusation));
+  const auto in_time =
+      std::ceil(to_seconds(question_.pause / gossip::Suspicions::doubts_per_budget) /
+                to_seconds(look_interval()));
+  return std::clamp(in_time, number(gossip::Suspicions::looks_for_confirmation),
+                    number(gossip::Suspicions::looks_for_accusation));
 }
 
 /// The pause budget, which runs from the first doubt; or three looks and the wait for the last one;
@@ -87,10 +88,10 @@ double RollcallModel::looks_in_doubt() const {
 Duration RollcallModel::suspicion_to_verdict() const {
   const Duration interval = look_interval();
   const Duration last_wait = std::max(Duration::zero(), patience() - interval / 2);
-  const Duration looks = interval * (core::Suspicions::looks_for_verdict - 1) + patience();
+  const Duration looks = interval * (gossip::Suspicions::looks_for_verdict - 1) + patience();
   const Duration confirmed =
       question_.members > 2
-          ? scaled(interval, looks_in_doubt() + core::Suspicions::looks_for_confirmation + 1) +
+          ? scaled(interval, looks_in_doubt() + gossip::Suspicions::looks_for_confirmation + 1) +
                 question_.rtt
           : Duration::zero();
   return std::max({question_.pause + last_wait, looks, confirmed});
@@ -131,7 +132,7 @@ Times RollcallModel::silent_loss() const {
   const Duration late = until_compared(0.5) + looks;
   const auto met_by = [&](Duration time) {
     const double intervals = to_seconds(time) / to_seconds(question_.config.probe_interval);
-    return formulas::met_by_even_probe(core::Prober::stray_every, intervals);
+    return formulas::met_by_even_probe(gossip::Prober::stray_every, intervals);
   };
   const auto known_by = [&](Duration time) {
     const Duration tick = scaled(question_.config.gossip_interval, tick_share);
@@ -153,10 +154,10 @@ Times RollcallModel::silent_loss() const {
 Times RollcallModel::crash() const {
   const double q = 1 - question_.loss;
   const std::size_t watchers =
-      std::min(2 * core::NeighbourStreams::neighbours_max, question_.members - 1);
+      std::min(2 * gossip::NeighbourStreams::neighbours_max, question_.members - 1);
   const auto at = [&](double share) {
     const unsigned looks = formulas::looks_for_proof(watchers, q, share);
-    return question_.rtt / 2 * legs_of_proof + core::CrashChecks::look_interval * (looks - 1) +
+    return question_.rtt / 2 * legs_of_proof + gossip::CrashChecks::look_interval * (looks - 1) +
            spread(share);
   };
   const Times silent = silent_loss();
@@ -166,20 +167,20 @@ Times RollcallModel::crash() const {
 /// Every change is pushed by everybody to so many, those of 5 ms together. What is sent again
 /// later rides on probes.
 UpdateLoad RollcallModel::update_load(double changes_per_second) const {
-  const double flushes = std::min(changes_per_second, 1 / to_seconds(core::EagerPush::spacing));
+  const double flushes = std::min(changes_per_second, 1 / to_seconds(gossip::EagerPush::spacing));
   const double full = changes_per_second / updates_per_datagram();
   return {.copies = fanout() * changes_per_second, .datagrams = fanout() * std::max(flushes, full)};
 }
 
 double RollcallModel::probes_per_second() const {
-  const double shares = 1 + 1.0 / core::Prober::stray_every;
+  const double shares = 1 + 1.0 / gossip::Prober::stray_every;
   return shares / to_seconds(question_.config.probe_interval);
 }
 
 /// Random probes count; one more goes out for each probe that is not answered at once.
 double RollcallModel::samples_per_second() const {
   const double q = 1 - question_.loss;
-  const double most = 1 / to_seconds(core::PathHealth::sample_spacing);
+  const double most = 1 / to_seconds(gossip::PathHealth::sample_spacing);
   return std::min(most, probes_per_second() * (1 - q * q));
 }
 
@@ -198,7 +199,7 @@ double RollcallModel::suspicions_per_probe() const {
 double RollcallModel::failures_per_suspicion() const {
   const double q = 1 - question_.loss;
   const double looks =
-      std::max(number(core::Suspicions::looks_for_verdict),
+      std::max(number(gossip::Suspicions::looks_for_verdict),
                std::floor(to_seconds(question_.pause) / to_seconds(look_interval())));
   const double looks_left = std::max(1.0, looks - looks_in_doubt());
   return std::pow(1 - q * q, looks_left) + (judges() - 1) * std::pow(1 - q * q, looks);
@@ -208,7 +209,7 @@ double RollcallModel::failures_per_suspicion() const {
 
 double SwimModel::tick_fanout() const {
   const std::size_t fanout = question_.config.gossip_fanout;
-  return number(fanout != 0 ? fanout : core::Gossip::tick_fanout);
+  return number(fanout != 0 ? fanout : gossip::Gossip::tick_fanout);
 }
 
 /// News also rides on the ping and the ack that each member sends once an interval.
@@ -232,7 +233,7 @@ Duration SwimModel::spread(double share) const {
 }
 
 Times SwimModel::silent_loss() const {
-  const core::Config& config = question_.config;
+  const gossip::Config& config = question_.config;
   const auto at = [&](double share) {
     const double intervals = formulas::swim_detection(
         question_.members, config.swim.suspicion_multiplier, config.swim_confirmations(), share);

@@ -13,7 +13,7 @@
 namespace rollcall::lab {
 namespace {
 
-PlanQuestion question_of(core::Profile profile, std::size_t members) {
+PlanQuestion question_of(gossip::Profile profile, std::size_t members) {
   PlanQuestion question{.members = members};
   question.config.profile = profile;
   return question;
@@ -26,7 +26,7 @@ std::string advised(const Plan& plan, const std::string& key) {
 
 TEST(Plan, OfTheOwnProfileHardlyDependsOnTheNumberOfMembers) {
   for (const std::size_t members : {32U, 128U, 1000U, 10'000U, 100'000U}) {
-    const Plan plan = predict(question_of(core::Profile::rollcall, members));
+    const Plan plan = predict(question_of(gossip::Profile::rollcall, members));
 
     EXPECT_LE(plan.silent_loss.median, 3s) << members;
     EXPECT_LE(plan.silent_loss.p99, 4s) << members;
@@ -39,23 +39,23 @@ TEST(Plan, OfTheOwnProfileHardlyDependsOnTheNumberOfMembers) {
 /// Whoever is missed by push and repetitions alike hears by comparison, and looks for a whole pause
 /// budget itself: where that befalls one loss in a hundred, it is the 99th percentile.
 TEST(Plan, KnowsTheTailOfThoseWhomTheNewsMissed) {
-  const Plan plan = predict(question_of(core::Profile::rollcall, 32));
+  const Plan plan = predict(question_of(gossip::Profile::rollcall, 32));
   EXPECT_LE(plan.silent_loss.p99, 4s);
 
-  PlanQuestion lossy = question_of(core::Profile::rollcall, 32);
+  PlanQuestion lossy = question_of(gossip::Profile::rollcall, 32);
   lossy.loss = 0.3;
   EXPECT_GE(predict(lossy).silent_loss.p99, plan.silent_loss.p99 + 2s);
 }
 
 TEST(Plan, SpreadsWithinTenMillisecondsAtAThousand) {
-  PlanQuestion question = question_of(core::Profile::rollcall, 1000);
+  PlanQuestion question = question_of(gossip::Profile::rollcall, 1000);
   question.rtt = 500us;
 
   EXPECT_LE(predict(question).spread.median, 10ms);
 }
 
 TEST(Plan, FollowsThePauseThatIsToBeTolerated) {
-  PlanQuestion question = question_of(core::Profile::rollcall, 100);
+  PlanQuestion question = question_of(gossip::Profile::rollcall, 100);
   const Plan usual = predict(question);
   question.pause = 10s;
   const Plan patient = predict(question);
@@ -68,7 +68,7 @@ TEST(Plan, FollowsThePauseThatIsToBeTolerated) {
 }
 
 TEST(Plan, GetsWorseWithLoss) {
-  for (const core::Profile profile : {core::Profile::rollcall, core::Profile::swim}) {
+  for (const gossip::Profile profile : {gossip::Profile::rollcall, gossip::Profile::swim}) {
     PlanQuestion question = question_of(profile, 100);
     Plan before = predict(question);
     for (const double loss : {0.01, 0.05, 0.2, 0.5}) {
@@ -87,7 +87,7 @@ TEST(Plan, GetsWorseWithLoss) {
 }
 
 TEST(Plan, FailsNobodyInAMillionPeriodsAtAFifthLost) {
-  PlanQuestion question = question_of(core::Profile::rollcall, 1000);
+  PlanQuestion question = question_of(gossip::Profile::rollcall, 1000);
   question.loss = 0.2;
 
   const double periods_per_year = 365.25 * 24 * 3600;
@@ -95,7 +95,7 @@ TEST(Plan, FailsNobodyInAMillionPeriodsAtAFifthLost) {
 }
 
 TEST(Plan, AsksForMoreHelpersAndMoreTimeWhereTheNetworkIsBad) {
-  PlanQuestion question = question_of(core::Profile::rollcall, 1000);
+  PlanQuestion question = question_of(gossip::Profile::rollcall, 1000);
   EXPECT_EQ(advised(predict(question), "indirect-probes"), "3");
 
   question.loss = 0.2;
@@ -109,7 +109,7 @@ TEST(Plan, AsksForMoreHelpersAndMoreTimeWhereTheNetworkIsBad) {
 }
 
 TEST(Plan, AsksForASlowerSwimWhereThePauseIsLong) {
-  PlanQuestion question = question_of(core::Profile::swim, 1000);
+  PlanQuestion question = question_of(gossip::Profile::swim, 1000);
   question.pause = 30s;
   const Plan plan = predict(question);
 
@@ -119,7 +119,7 @@ TEST(Plan, AsksForASlowerSwimWhereThePauseIsLong) {
 }
 
 TEST(Plan, HasAnAnswerForTheSmallestAndTheLargestCluster) {
-  for (const core::Profile profile : {core::Profile::rollcall, core::Profile::swim}) {
+  for (const gossip::Profile profile : {gossip::Profile::rollcall, gossip::Profile::swim}) {
     for (const std::size_t members :
          {PlanQuestion::members_min, std::size_t{3}, std::size_t{4}, PlanQuestion::members_max}) {
       for (const double loss : {0.0, PlanQuestion::loss_max}) {
@@ -146,7 +146,7 @@ double benchmarked(const std::string& row) {
 }
 
 TEST(PlanTraffic, AgreesWithTheIdleAgentThatWasMeasured) {
-  const Plan plan = predict(question_of(core::Profile::rollcall, 50));
+  const Plan plan = predict(question_of(gossip::Profile::rollcall, 50));
   EXPECT_NEAR(plan.all_bytes_per_second / benchmarked("bytes a second"), 1, 0.1);
 }
 
@@ -154,7 +154,7 @@ TEST(PlanProcessor, IsCalibratedByTheIdleAgentThatWasMeasured) {
   EXPECT_NEAR(100 * idle_agent.processor_share / benchmarked("% of a core"), 1, 0.15)
       << "the figure was measured anew: set IdleAgent in plan_traffic.hpp";
 
-  const Plan plan = predict(question_of(core::Profile::rollcall, 100));
+  const Plan plan = predict(question_of(gossip::Profile::rollcall, 100));
   EXPECT_NEAR(100 * plan.processor_share / benchmarked("% of a core"), 1, 0.3);
   EXPECT_NEAR(plan.processor_share, 2 * plan.datagrams_per_second * to_seconds(time_per_datagram),
               1e-9);

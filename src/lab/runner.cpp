@@ -165,7 +165,7 @@ class Run {
   [[nodiscard]] std::vector<std::vector<HostId>> sides() const {
     std::vector<std::vector<HostId>> sides;
     for (const HostId host : world().hosts()) {
-      if (!faults_.is_able(host) || world().node(host).phase() == core::Phase::left) continue;
+      if (!faults_.is_able(host) || world().node(host).phase() == gossip::Phase::left) continue;
       const auto mine = std::ranges::find_if(sides, [&](const std::vector<HostId>& side) {
         return world().share_group(side.front(), host);
       });
@@ -178,7 +178,7 @@ class Run {
   [[nodiscard]] bool may_agree(const std::vector<HostId>& side) const {
     const std::uint64_t digest = world().node(side.front()).members().digest();
     return std::ranges::all_of(side, [&](HostId host) {
-      const core::MemberTable& table = world().node(host).members();
+      const gossip::MemberTable& table = world().node(host).members();
       return table.live_count() == side.size() && table.digest() == digest;
     });
   }

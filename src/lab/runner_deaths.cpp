@@ -10,8 +10,8 @@
 namespace rollcall::lab {
 namespace {
 
-bool tells_the_end(const core::Publish& event, const Life& life) {
-  using core::EventKind;
+bool tells_the_end(const gossip::Publish& event, const Life& life) {
+  using gossip::EventKind;
   if (event.life > life) return true;
   const bool is_end = event.kind == EventKind::member_failed ||
                       event.kind == EventKind::member_leave || event.kind == EventKind::member_reap;
@@ -22,13 +22,13 @@ bool tells_the_end(const core::Publish& event, const Life& life) {
 
 void DeathWatch::on_death(sim::HostId host, DeathKind kind) {
   on_excused(host);
-  const core::Node& node = world_.node(host);
-  if (node.phase() != core::Phase::joined) return;
+  const gossip::Node& node = world_.node(host);
+  if (node.phase() != gossip::Phase::joined) return;
   Death death{.name = world_.name(host), .life = node.life(), .kind = kind, .at = world_.now()};
   for (const sim::HostId other : world_.hosts()) {
     const bool is_held = other != host && world_.sound_since(other) &&
                          world_.share_group(host, other) &&
-                         world_.node(other).phase() == core::Phase::joined &&
+                         world_.node(other).phase() == gossip::Phase::joined &&
                          !sim::knows_end_of(world_.node(other), death.life.id);
     if (is_held) death.awaited.insert(death.awaited.end(), other);
   }

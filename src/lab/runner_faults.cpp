@@ -133,8 +133,8 @@ void FaultDriver::begin_at(const Fault& fault, HostId host) {
       return world_.step_wall_clock(host, fault.clock_by);
     case FaultKind::change:
       if (world_.is_running(host)) {
-        world_.command(host, core::ChangeSettingsCommand{.change = fault.change,
-                                                         .expected_number = std::nullopt});
+        world_.command(host, gossip::ChangeSettingsCommand{.change = fault.change,
+                                                           .expected_number = std::nullopt});
       }
       return;
     default:
@@ -214,11 +214,11 @@ bool FaultDriver::suits(FaultKind kind, HostId host) const {
     case FaultKind::release_input:
       return world_.has_ability(host, Ability::deaf);
     case FaultKind::join:
-      return !is_running || world_.node(host).phase() == core::Phase::left;
+      return !is_running || world_.node(host).phase() == gossip::Phase::left;
     case FaultKind::partition:
       return true;
     default:
-      return is_able(host) && world_.node(host).phase() != core::Phase::left;
+      return is_able(host) && world_.node(host).phase() != gossip::Phase::left;
   }
 }
 
@@ -297,7 +297,7 @@ void FaultDriver::release_input(HostId host) {
 void FaultDriver::leave(HostId host) {
   if (!world_.is_running(host)) return;
   deaths_.on_excused(host);
-  world_.command(host, core::LeaveCommand{});
+  world_.command(host, gossip::LeaveCommand{});
 }
 
 void FaultDriver::excuse_if_unsound(HostId host) {
@@ -307,7 +307,7 @@ void FaultDriver::excuse_if_unsound(HostId host) {
 void FaultDriver::join(HostId host) {
   if (!world_.is_powered(host)) return;
   if (!world_.is_running(host)) return start(host, seeds());
-  world_.command(host, core::JoinCommand{.seeds = seeds(), .keep_trying = true});
+  world_.command(host, gossip::JoinCommand{.seeds = seeds(), .keep_trying = true});
 }
 
 // --- The network -------------------------------------------------------------------------------

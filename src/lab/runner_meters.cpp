@@ -12,12 +12,12 @@ namespace rollcall::lab {
 // --- SuspicionMeter ----------------------------------------------------------------------------
 
 void SuspicionMeter::on_event(const sim::Observation& observation) {
-  const core::Publish& event = observation.event;
+  const gossip::Publish& event = observation.event;
   switch (event.kind) {
-    case core::EventKind::member_suspect:
+    case gossip::EventKind::member_suspect:
       suspicions_.emplace(event.life.id, event.incarnation);
       return;
-    case core::EventKind::member_alive:
+    case gossip::EventKind::member_alive:
       refutations_.emplace(event.life.id, event.incarnation);
       return;
     default:
@@ -38,8 +38,8 @@ TrafficMeter::Base& TrafficMeter::base(sim::HostId host) {
 }
 
 void SettingsMeter::on_event(const sim::Observation& observation) {
-  if (observation.event.kind != core::EventKind::protocol_changed) return;
-  const core::SettingsVersion& version = observation.event.settings.front().to.version;
+  if (observation.event.kind != gossip::EventKind::protocol_changed) return;
+  const gossip::SettingsVersion& version = observation.event.settings.front().to.version;
   if (version > newest_) begin(observation);
   if (version == newest_) waiting_.erase(observation.observer.host);
   look(observation.time);
@@ -59,7 +59,7 @@ void SettingsMeter::begin(const sim::Observation& observation) {
 
 bool SettingsMeter::waits(sim::HostId host) const {
   return world_.is_running(host) && world_.sound_since(host) &&
-         world_.node(host).phase() == core::Phase::joined;
+         world_.node(host).phase() == gossip::Phase::joined;
 }
 
 void SettingsMeter::look(Instant now) {
@@ -80,7 +80,7 @@ void TrafficMeter::begin() {
   stream_bytes_before_ = world_.stream_bytes();
   for (const sim::HostId host : world_.hosts()) {
     if (!world_.is_running(host)) continue;
-    const core::Counters& counters = world_.node(host).counters();
+    const gossip::Counters& counters = world_.node(host).counters();
     base(host) = {counters.datagrams_sent, counters.bytes_sent, world_.now()};
   }
 }
@@ -90,7 +90,7 @@ void TrafficMeter::on_start(sim::HostId host) {
 }
 
 void TrafficMeter::on_end(sim::HostId host) {
-  const core::Counters& counters = world_.node(host).counters();
+  const gossip::Counters& counters = world_.node(host).counters();
   const Base& from = base(host);
   datagrams_ += counters.datagrams_sent - from.datagrams;
   bytes_ += counters.bytes_sent - from.bytes;
@@ -117,7 +117,7 @@ void RunHash::on_datagram(Instant time, sim::HostId from, sim::HostId to, Bytes 
 }
 
 void RunHash::on_event(const sim::Observation& observation) {
-  const core::Publish& event = observation.event;
+  const gossip::Publish& event = observation.event;
   mix(static_cast<std::uint64_t>(observation.time.time_since_epoch().count()));
   mix((std::uint64_t{index_of(observation.observer.host)} << 32U) | observation.observer.run);
   mix(static_cast<std::uint64_t>(event.kind));

@@ -42,7 +42,7 @@ class SettingsMeter {
   [[nodiscard]] bool waits(sim::HostId host) const;
 
   const sim::World& world_;
-  core::SettingsVersion newest_;
+  gossip::SettingsVersion newest_;
   std::optional<Instant> since_;
   std::set<sim::HostId> waiting_;
   std::vector<Duration> times_;

@@ -43,7 +43,7 @@ struct ClusterPlan {
   /// the addresses on its disk.
   std::size_t seeds = 3;
   /// What every member's configuration has in common.
-  core::Config config{};
+  gossip::Config config{};
 };
 
 // --- Whom a fault befalls ----------------------------------------------------------------------
@@ -148,7 +148,7 @@ struct Fault {
   sim::Bandwidth bandwidth{};
   std::int64_t drift_ppm = 0;
   /// change: what each of the members asks for.
-  core::SettingsChange change{};
+  gossip::SettingsChange change{};
   /// jump-clock and step-clock; only the latter may go back.
   Duration clock_by{};
   /// What a process that starts again finds, and where it starts.

@@ -227,12 +227,12 @@ void check_links(const Scenario& scenario, Problems& problems) {
 }
 
 void check_changes(const Scenario& scenario, Problems& problems) {
-  const core::Config& config = scenario.cluster.config;
+  const gossip::Config& config = scenario.cluster.config;
   const auto& settings = static_cast<const ClusterSettings&>(config);
   for (const Fault& fault : scenario.faults) {
     if (fault.kind != FaultKind::change) continue;
-    for (const core::ConfigProblem& problem :
-         core::validate(schema::apply(fault.change, settings), config.profile)) {
+    for (const gossip::ConfigProblem& problem :
+         gossip::validate(schema::apply(fault.change, settings), config.profile)) {
       problems.push_back(
           {fault.place, key_of(scenario, fault), problem.field + " " + problem.message});
     }

@@ -11,7 +11,7 @@
 namespace rollcall::lab {
 
 std::span<const OwnSetting> own_settings() {
-  using core::Config;
+  using gossip::Config;
   static constexpr std::array settings = {
       OwnSetting{"anti-entropy-interval", &Config::anti_entropy_interval},
       OwnSetting{"exchange-timeout", &Config::exchange_timeout},
@@ -44,13 +44,13 @@ void read_setting(const documents::MapReader& map, std::string_view name, const 
   });
 }
 
-schema::Settings to_settings(const core::Config& config) {
+schema::Settings to_settings(const gossip::Config& config) {
   schema::Settings settings = schema::settings_with(config);
   settings.leave_timeout = config.leave_timeout;
   return settings;
 }
 
-void take_settings(core::Config& config, const schema::Settings& settings) {
+void take_settings(gossip::Config& config, const schema::Settings& settings) {
   static_cast<ClusterSettings&>(config) = schema::cluster_settings(settings);
   config.leave_timeout = settings.leave_timeout;
 }

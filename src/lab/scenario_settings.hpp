@@ -20,7 +20,7 @@ namespace rollcall::lab {
 /// A key of `cluster.detector` that an agent does not know.
 struct OwnSetting {
   std::string_view key;
-  Duration core::Config::* at;
+  Duration gossip::Config::* at;
 };
 std::span<const OwnSetting> own_settings();
 /// All of its keys. Those of an agent's configuration have their names there, but `kind`.
@@ -33,8 +33,8 @@ void read_setting(const documents::MapReader& map, std::string_view name, const 
                   schema::Settings& into);
 
 /// What a configuration has of the settings that an agent knows too, and back.
-schema::Settings to_settings(const core::Config& config);
-void take_settings(core::Config& config, const schema::Settings& settings);
+schema::Settings to_settings(const gossip::Config& config);
+void take_settings(gossip::Config& config, const schema::Settings& settings);
 
 /// A key of `expect`.
 struct Bound {

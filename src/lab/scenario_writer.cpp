@@ -81,8 +81,8 @@ std::string delay_text(Duration low, Duration high) {
 }
 
 /// Of `cluster.detector`, what is not as usual.
-Section detector_section(const core::Config& config) {
-  static const core::Config usual;
+Section detector_section(const gossip::Config& config) {
+  static const gossip::Config usual;
   const schema::Settings before = to_settings(usual);
   const schema::Settings now = to_settings(config);
   Section section("  detector:\n", 4);
@@ -102,7 +102,7 @@ std::string cluster_text(const ClusterPlan& cluster) {
   const ClusterPlan usual;
   Section section("cluster:\n");
   section.add("members", value_text(cluster.members));
-  if (cluster.config.profile == core::Profile::swim) section.add("profile", "swim");
+  if (cluster.config.profile == gossip::Profile::swim) section.add("profile", "swim");
   if (cluster.hosts != usual.hosts) section.add("hosts", word_of(hosts_words, cluster.hosts));
   if (cluster.start != usual.start) section.add("start", word_of(start_words, cluster.start));
   section.add_unless(usual.start_gap, "start-gap", cluster.start_gap);

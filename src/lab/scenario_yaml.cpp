@@ -42,13 +42,13 @@ Read<std::string> read_text(std::string_view text) {
 
 // --- cluster -----------------------------------------------------------------------------------
 
-void read_detector(const MapReader& map, core::Config& config) {
+void read_detector(const MapReader& map, gossip::Config& config) {
   schema::Settings settings = to_settings(config);
   for (const std::string_view name : detector_keys()) {
     if (const schema::Key* const key = detector_key(name)) read_setting(map, name, *key, settings);
   }
   take_settings(config, settings);
-  // Wider than any range: core::validate() knows each one's own.
+  // Wider than any range: gossip::validate() knows each one's own.
   constexpr Duration duration_max = 24h * 365;
   for (const OwnSetting& setting : own_settings()) {
     map.read(setting.key, config.*setting.at, duration_between(0s, duration_max));
@@ -58,10 +58,10 @@ void read_detector(const MapReader& map, core::Config& config) {
     config.probe_timeout =
         std::min(config.probe_timeout, schema::probe_pace::longest(config.probe_interval) / 2);
   }
-  core::Config complete = config;
+  gossip::Config complete = config;
   complete.name = "n0";
   complete.advertise = Address::v4(10, 0, 0, 1, 7420);
-  for (const core::ConfigProblem& problem : core::validate(complete)) {
+  for (const gossip::ConfigProblem& problem : gossip::validate(complete)) {
     map.problem(problem.field, problem.message);
   }
 }
@@ -74,7 +74,7 @@ void read_cluster(const YAML::Node& node, Scenario& scenario, Problems& problems
   map.read("seeds", cluster.seeds, count_between(0, members_max));
   map.read("hosts", cluster.hosts, choice_of<sim::Hosts>(hosts_words));
   map.read("start", cluster.start, choice_of<Start>(start_words));
-  map.read("profile", cluster.config.profile, choice_of<core::Profile>(profile_words));
+  map.read("profile", cluster.config.profile, choice_of<gossip::Profile>(profile_words));
   if (cluster.start == Start::formed && map.has("start-gap")) {
     map.problem("start-gap",
                 "all members are present from the start; allowed only with start: joined or cold");

@@ -94,7 +94,7 @@ expect: {converged-within: 30s, false-failures: 0, bytes-per-second: 250, detect
   ASSERT_TRUE(read) << to_text(read.error().front(), "a.yaml");
   EXPECT_EQ(read->cluster.members, 20U);
   EXPECT_EQ(read->cluster.start, Start::cold);
-  EXPECT_EQ(read->cluster.config.profile, core::Profile::swim);
+  EXPECT_EQ(read->cluster.config.profile, gossip::Profile::swim);
   EXPECT_FALSE(read->cluster.config.suspicion);
   EXPECT_EQ(read->cluster.config.probe_timeout, 400ms);
   EXPECT_EQ(read->network.loss, 0.05);
@@ -140,22 +140,22 @@ expect: {settings-agreed-within: 1s}
 )");
 
   ASSERT_TRUE(read) << to_text(read.error().front(), "a.yaml");
-  const core::Config& config = read->cluster.config;
-  EXPECT_EQ(config.detector, core::DetectorKind::gossip);
+  const gossip::Config& config = read->cluster.config;
+  EXPECT_EQ(config.detector, gossip::DetectorKind::gossip);
   EXPECT_EQ(config.fail_time, 3s);
   EXPECT_EQ(config.accrual_threshold, 8);
-  EXPECT_EQ(config.heartbeat_cast, core::HeartbeatCast::broadcast);
+  EXPECT_EQ(config.heartbeat_cast, gossip::HeartbeatCast::broadcast);
   EXPECT_EQ(config.drop_rate, 0.05);
   EXPECT_TRUE(config.broadcast);
   ASSERT_EQ(read->faults.size(), 2U);
   const auto& settings = static_cast<const ClusterSettings&>(config);
-  const core::ClusterSettings first = schema::apply(read->faults[0].change, settings);
-  EXPECT_EQ(first.detector, core::DetectorKind::pingack);
+  const gossip::ClusterSettings first = schema::apply(read->faults[0].change, settings);
+  EXPECT_EQ(first.detector, gossip::DetectorKind::pingack);
   EXPECT_FALSE(first.suspicion);
   EXPECT_EQ(first.fail_time, 0s);
   EXPECT_EQ(first.accrual_threshold, 0);
-  const core::ClusterSettings second = schema::apply(read->faults[1].change, settings);
-  EXPECT_EQ(second.heartbeat_cast, core::HeartbeatCast::unicast);
+  const gossip::ClusterSettings second = schema::apply(read->faults[1].change, settings);
+  EXPECT_EQ(second.heartbeat_cast, gossip::HeartbeatCast::unicast);
   EXPECT_EQ(second.drop_rate, 0.1);
   EXPECT_EQ(second.gossip_fanout, 2U);
   EXPECT_EQ(second.suspicion_time, 3s);

@@ -52,7 +52,7 @@ class ScenarioDrawing {
   }
 
   void draw_settings() {
-    core::Config& config = scenario_.cluster.config;
+    gossip::Config& config = scenario_.cluster.config;
     config.probe_interval = one_of<Duration, 4>({500ms, 1s, 1s, 2s});
     config.probe_timeout = config.probe_interval / 2;
     config.suspicion_time = one_of<Duration, 4>({0s, 0s, 1s, 5s});
@@ -144,8 +144,8 @@ class ScenarioDrawing {
   /// all. Drawn apart, so that all else of a seed is as it was without.
   void draw_detector() {
     if (switches_.chance(0.5)) return;
-    core::Config& config = scenario_.cluster.config;
-    if (switches_.chance(0.6)) config.detector = core::DetectorKind::gossip;
+    gossip::Config& config = scenario_.cluster.config;
+    if (switches_.chance(0.6)) config.detector = gossip::DetectorKind::gossip;
     if (switches_.chance(0.3)) config.gossip_interval = 500ms;
     const std::size_t changes = switches_.below(5);
     for (std::size_t i = 0; i < changes; ++i) draw_change();
@@ -161,7 +161,7 @@ class ScenarioDrawing {
       Fault fault{.kind = FaultKind::change, .at = at};
       const std::size_t asker = switches_.below(scenario_.cluster.members);
       fault.targets.ranges = {{asker, asker}};
-      fault.change.detector = core::DetectorKind{static_cast<std::uint8_t>(switches_.below(2))};
+      fault.change.detector = gossip::DetectorKind{static_cast<std::uint8_t>(switches_.below(2))};
       if (switches_.chance(0.3)) fault.change.suspicion_time = 3s;
       if (switches_.chance(0.3)) fault.change.gossip_interval = 100ms;
       scenario_.faults.push_back(fault);

@@ -118,7 +118,7 @@ class Shrinker {
       is_smaller |=
           reset_one([part, path...](Scenario& s) -> auto& { return ((s.*part).*....*path); });
     };
-    using core::Config;
+    using gossip::Config;
     reset(&Scenario::network, &sim::LinkOptions::loss);
     reset(&Scenario::network, &sim::LinkOptions::duplicate);
     reset(&Scenario::network, &sim::LinkOptions::reorder);

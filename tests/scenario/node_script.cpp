@@ -32,10 +32,10 @@ std::string speaker(Words& words) {
   return name;
 }
 
-core::ExchangeError exchange_error_of(const std::string& word) {
-  static constexpr std::array all = {core::ExchangeError::refused, core::ExchangeError::reset,
-                                     core::ExchangeError::timeout, core::ExchangeError::unreachable,
-                                     core::ExchangeError::malformed};
+gossip::ExchangeError exchange_error_of(const std::string& word) {
+  static constexpr std::array all = {
+      gossip::ExchangeError::refused, gossip::ExchangeError::reset, gossip::ExchangeError::timeout,
+      gossip::ExchangeError::unreachable, gossip::ExchangeError::malformed};
   static constexpr std::array<std::string_view, all.size()> words = {"refused", "reset", "timeout",
                                                                      "unreachable", "malformed"};
   const auto at = std::ranges::find(words, word);
@@ -99,7 +99,9 @@ bool NodeScript::setup_command(const std::string& verb, Words& words) {
     }
     node().set_homes(std::move(seeds), std::move(saved));
   } else if (verb == "start") {
-    give([](core::Node& node, Instant now, core::Effects& effects) { node.start(now, effects); });
+    give([](gossip::Node& node, Instant now, gossip::Effects& effects) {
+      node.start(now, effects);
+    });
   } else if (verb == "wait") {
     wait(duration_of(words.take("how long")));
   } else if (verb == "pause") {
@@ -112,8 +114,8 @@ bool NodeScript::setup_command(const std::string& verb, Words& words) {
   } else if (verb == "members") {
     list_members();
   } else if (verb == "stage") {
-    write(std::string(core::to_text(node().phase())) + ", " +
-          std::string(core::to_text(node().join_stage())));
+    write(std::string(gossip::to_text(node().phase())) + ", " +
+          std::string(gossip::to_text(node().join_stage())));
   } else {
     return false;
   }
@@ -125,26 +127,27 @@ bool NodeScript::network_command(const std::string& verb, Words& words, std::str
     const Peer from = cast_.find(speaker(words));
     const ByteVector bytes = cast_.datagram(from, speech(text));
     words.take_all();
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
       node.on_datagram(from.address, bytes, now, effects);
     });
   } else if (verb == "unreachable") {
     const Address to = cast_.address(words.take("whom"));
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
-      node.on_unreachable(to, core::Unreachable::port, now, effects);
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
+      node.on_unreachable(to, gossip::Unreachable::port, now, effects);
     });
   } else if (verb == "hosts") {
     std::vector<HostPort> hosts;
     for (const std::string& word : words.take_all()) hosts.push_back(host_port_of(word));
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
       node.on_hosts(hosts, now, effects);
     });
   } else if (verb == "resolved") {
-    const core::ResolveId id{id_of(words.take("R1"), 'R')};
+    const gossip::ResolveId id{id_of(words.take("R1"), 'R')};
     std::vector<Address> addresses;
     for (const std::string& word : words.take_all()) addresses.push_back(cast_.address(word));
-    const auto error = addresses.empty() ? core::ResolveError::not_found : core::ResolveError::none;
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
+    const auto error =
+        addresses.empty() ? gossip::ResolveError::not_found : gossip::ResolveError::none;
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
       node.on_resolved(id, addresses, error, now, effects);
     });
   } else {
@@ -161,30 +164,30 @@ bool NodeScript::stream_command(const std::string& verb, Words& words, std::stri
     const std::string_view said = verb == "opened" ? "watch-ack" : speech(text);
     const ByteVector frame = cast_.frame(from, said);
     words.take_all();
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
       if (verb == "request") {
-        node.on_request(core::StreamId{id_of(id, 'S')}, from.address, frame, now, effects);
+        node.on_request(gossip::StreamId{id_of(id, 'S')}, from.address, frame, now, effects);
       } else if (verb == "answer") {
-        node.on_exchange_reply(core::ExchangeId{id_of(id, 'X')}, frame, now, effects);
+        node.on_exchange_reply(gossip::ExchangeId{id_of(id, 'X')}, frame, now, effects);
       } else {
-        node.on_watch_opened(core::WatchId{id_of(id, 'W')}, frame, now, effects);
+        node.on_watch_opened(gossip::WatchId{id_of(id, 'W')}, frame, now, effects);
       }
     });
   } else if (verb == "fail") {
-    const core::ExchangeId id{id_of(words.take("which exchange"), 'X')};
-    const core::ExchangeError error = exchange_error_of(words.take("how"));
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
+    const gossip::ExchangeId id{id_of(words.take("which exchange"), 'X')};
+    const gossip::ExchangeError error = exchange_error_of(words.take("how"));
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
       node.on_exchange_failed(id, error, now, effects);
     });
   } else if (verb == "ended") {
-    const core::WatchId id{id_of(words.take("which watch"), 'W')};
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
-      node.on_watch_closed(id, core::CloseReason::end_of_stream, now, effects);
+    const gossip::WatchId id{id_of(words.take("which watch"), 'W')};
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
+      node.on_watch_closed(id, gossip::CloseReason::end_of_stream, now, effects);
     });
   } else if (verb == "close") {
-    const core::StreamId id{id_of(words.take("which stream"), 'S')};
-    give([&](core::Node& node, Instant now, core::Effects& effects) {
-      node.on_stream_closed(id, core::CloseReason::end_of_stream, now, effects);
+    const gossip::StreamId id{id_of(words.take("which stream"), 'S')};
+    give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
+      node.on_stream_closed(id, gossip::CloseReason::end_of_stream, now, effects);
     });
   } else {
     return false;
@@ -193,28 +196,29 @@ bool NodeScript::stream_command(const std::string& verb, Words& words, std::stri
 }
 
 bool NodeScript::user_command(const std::string& verb, Words& words) {
-  core::Command asked;
+  gossip::Command asked;
   if (verb == "join") {
-    core::JoinCommand join;
+    gossip::JoinCommand join;
     for (const std::string& word : words.take_all()) join.seeds.push_back(host_port_of(word));
     asked = std::move(join);
   } else if (verb == "leave") {
-    asked = core::LeaveCommand{};
+    asked = gossip::LeaveCommand{};
   } else if (verb == "cancel-join") {
-    asked = core::CancelJoinCommand{};
+    asked = gossip::CancelJoinCommand{};
   } else if (verb == "switch") {
-    core::ChangeSettingsCommand change;
+    gossip::ChangeSettingsCommand change;
     const bool is_gossip = words.take("the detector") == "gossip";
-    change.change.detector = is_gossip ? core::DetectorKind::gossip : core::DetectorKind::pingack;
-    if (words.take_if("local")) change.scope = core::SettingsScope::local;
+    change.change.detector =
+        is_gossip ? gossip::DetectorKind::gossip : gossip::DetectorKind::pingack;
+    if (words.take_if("local")) change.scope = gossip::SettingsScope::local;
     asked = std::move(change);
   } else if (verb == "force-leave") {
-    asked = core::ForceLeaveCommand{words.take("whom")};
+    asked = gossip::ForceLeaveCommand{words.take("whom")};
   } else {
     return false;
   }
-  give([&](core::Node& node, Instant now, core::Effects& effects) {
-    node.on_command(core::CommandId{++commands_}, asked, now, effects);
+  give([&](gossip::Node& node, Instant now, gossip::Effects& effects) {
+    node.on_command(gossip::CommandId{++commands_}, asked, now, effects);
   });
   return true;
 }
@@ -241,15 +245,16 @@ void NodeScript::make_node(Words& words) {
       configure(config_, key, value);
     }
   }
-  for (const core::ConfigProblem& problem : core::validate(config_)) {
+  for (const gossip::ConfigProblem& problem : gossip::validate(config_)) {
     throw ScriptError(problem.field + ": " + problem.message);
   }
-  node_ = std::make_unique<core::Node>(config_, boot, seed, now_);
+  node_ = std::make_unique<gossip::Node>(config_, boot, seed, now_);
 }
 
-void NodeScript::configure(core::Config& config, const std::string& key, const std::string& value) {
+void NodeScript::configure(gossip::Config& config, const std::string& key,
+                           const std::string& value) {
   if (key == "profile") {
-    config.profile = value == "swim" ? core::Profile::swim : core::Profile::rollcall;
+    config.profile = value == "swim" ? gossip::Profile::swim : gossip::Profile::rollcall;
   } else if (key == "broadcast") {
     config.broadcast = value != "off";
   } else if (key == "hosts") {
@@ -261,7 +266,7 @@ void NodeScript::configure(core::Config& config, const std::string& key, const s
   }
 }
 
-void NodeScript::configure_cluster(core::Config& config, const std::string& name,
+void NodeScript::configure_cluster(gossip::Config& config, const std::string& name,
                                    const std::string& value) {
   const schema::Key* const key = schema::find_key(name);
   if (key == nullptr || key->cluster == nullptr) throw ScriptError("'" + name + "' is no setting");
@@ -271,7 +276,7 @@ void NodeScript::configure_cluster(core::Config& config, const std::string& name
   static_cast<ClusterSettings&>(config) = schema::cluster_settings(settings);
 }
 
-core::Node& NodeScript::node() {
+gossip::Node& NodeScript::node() {
   if (!node_) throw ScriptError("there is no node yet");
   return *node_;
 }
@@ -280,7 +285,7 @@ void NodeScript::wait(Duration duration) {
   const Instant end = now_ + duration;
   while (node().next_deadline() <= end) {
     now_ = std::max(now_, node().next_deadline());
-    give([](core::Node& node, Instant now, core::Effects& effects) {
+    give([](gossip::Node& node, Instant now, gossip::Effects& effects) {
       node.on_deadline(now, effects);
     });
   }
@@ -289,16 +294,16 @@ void NodeScript::wait(Duration duration) {
 
 void NodeScript::pause(Duration duration) {
   now_ += duration;
-  give([](core::Node& node, Instant now, core::Effects& effects) {
+  give([](gossip::Node& node, Instant now, gossip::Effects& effects) {
     node.on_deadline(now, effects);
   });
 }
 
 void NodeScript::list_members() {
-  const core::MemberTable& table = node().members();
+  const gossip::MemberTable& table = node().members();
   std::vector<std::string> lines;
-  for (const core::Slot slot : table.slots()) {
-    lines.push_back(sim::update_text(core::to_update(table.at(slot)), cast_.names()));
+  for (const gossip::Slot slot : table.slots()) {
+    lines.push_back(sim::update_text(gossip::to_update(table.at(slot)), cast_.names()));
   }
   std::ranges::sort(lines);
   for (const std::string& text : lines) write(text);
@@ -306,7 +311,7 @@ void NodeScript::list_members() {
 
 template <class Input>
 void NodeScript::give(Input input) {
-  core::Node& target = node();
+  gossip::Node& target = node();
   effects_.clear();
   input(target, now_, effects_);
   cast_.set_node({config_.name, config_.advertise, target.life()}, target.members().digest());
@@ -315,8 +320,8 @@ void NodeScript::give(Input input) {
 
 void NodeScript::write_effects() {
   const std::uint32_t cluster = wire::cluster_hash(config_.cluster);
-  for (const core::Effect& effect : effects_.list()) {
-    if (const auto* send = std::get_if<core::SendDatagram>(&effect)) {
+  for (const gossip::Effect& effect : effects_.list()) {
+    if (const auto* send = std::get_if<gossip::SendDatagram>(&effect)) {
       auto reader = wire::DatagramReader::create(effects_.bytes(send->payload), cluster);
       while (reader && !reader->at_end()) {
         const auto message = reader->next();

@@ -49,13 +49,13 @@ class NodeScript {
   bool user_command(const std::string& verb, Words& words);
 
   void make_node(Words& words);
-  static void configure(core::Config& config, const std::string& key, const std::string& value);
-  static void configure_cluster(core::Config& config, const std::string& name,
+  static void configure(gossip::Config& config, const std::string& key, const std::string& value);
+  static void configure_cluster(gossip::Config& config, const std::string& name,
                                 const std::string& value);
   void wait(Duration duration);
   void pause(Duration duration);
   void list_members();
-  core::Node& node();
+  gossip::Node& node();
 
   template <class Input>
   void give(Input input);
@@ -64,10 +64,10 @@ class NodeScript {
 
   Instant now_{std::chrono::seconds(1000)};
   Instant line_began_{};
-  std::unique_ptr<core::Node> node_;
-  core::Config config_;
+  std::unique_ptr<gossip::Node> node_;
+  gossip::Config config_;
   Cast cast_{"default"};
-  core::Effects effects_;
+  gossip::Effects effects_;
   std::uint64_t commands_ = 0;
   std::string out_;
 };

@@ -136,8 +136,8 @@ wire::Message Cast::message(const Peer& from, Words& words) const {
 
 wire::Settings Cast::settings(const Peer& from, Words& words) const {
   const std::uint64_t number = number_of(words.take("their number"));
-  core::ClusterSettings settings;
-  if (words.take_if("gossip")) settings.detector = core::DetectorKind::gossip;
+  gossip::ClusterSettings settings;
+  if (words.take_if("gossip")) settings.detector = gossip::DetectorKind::gossip;
   values_.clear();
   wire::append_values(schema::numbers_of(settings), values_);
   return {.number = number, .origin = from.life.id, .by = from.name, .values = values_};

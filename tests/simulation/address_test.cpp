@@ -9,7 +9,7 @@ namespace {
 
 class Addresses : public SimulationTest {
  protected:
-  using Own = core::HostNetwork::Own;
+  using Own = gossip::HostNetwork::Own;
 
   void SetUp() override {
     ClusterOptions options{.size = GetParam() % 3 == 0 ? 2U : 12U};
@@ -47,7 +47,7 @@ TEST_P(Addresses, TwoMembersSwapTheirs) {
 }
 
 TEST_P(Addresses, OneThatWorksIsKeptWhenAVpnComesUp) {
-  world().command(one_, core::HostNetwork{.choice = spare_});
+  world().command(one_, gossip::HostNetwork{.choice = spare_});
   world().run_for(1min);
 
   EXPECT_EQ(world().node(one_).config().advertise, world().address(one_));
@@ -55,7 +55,7 @@ TEST_P(Addresses, OneThatWorksIsKeptWhenAVpnComesUp) {
 
 TEST_P(Addresses, AGivenOneIsMissedOnlyIfTheHostHadIt) {
   const auto trouble_with = [this](Own own) {
-    world().command(one_, core::HostNetwork{.own = own, .interface = "enp0s31f6"});
+    world().command(one_, gossip::HostNetwork{.own = own, .interface = "enp0s31f6"});
     world().run_for(1s);
     return world().node(one_).address_trouble();
   };

@@ -8,10 +8,10 @@ namespace {
 
 class AutoInterval : public SimulationTest {
  protected:
-  core::CommandResult switch_to_auto() {
-    core::ChangeSettingsCommand command;
+  gossip::CommandResult switch_to_auto() {
+    gossip::ChangeSettingsCommand command;
     command.change.probe_interval = Duration::zero();
-    const core::CommandId id = world().command(HostId{1}, command);
+    const gossip::CommandId id = world().command(HostId{1}, command);
     world().run_for(1min);
     return world().outcome(id)->result;
   }
@@ -27,7 +27,7 @@ class AutoInterval : public SimulationTest {
 TEST_P(AutoInterval, HalvesTheProbesOfACalmClusterAndFindsACrashAsFast) {
   make_joined(30);
   const double fixed = probes_in(1min);
-  ASSERT_EQ(switch_to_auto(), core::CommandResult::done);
+  ASSERT_EQ(switch_to_auto(), gossip::CommandResult::done);
   EXPECT_LE(probes_in(1min), fixed / 2);
   EXPECT_EQ(world().node(HostId{0}).probe_interval(), 2500ms);
 
@@ -43,20 +43,20 @@ TEST_P(AutoInterval, FollowsLossAsPlanned) {
   const double fixed = probes_in(10min);
   const double loss = GetParam() % 2 == 0 ? 0.01 : 0.05;
   world().set_link({.loss = loss});
-  ASSERT_EQ(switch_to_auto(), core::CommandResult::done);
+  ASSERT_EQ(switch_to_auto(), gossip::CommandResult::done);
 
   EXPECT_NEAR(fixed / probes_in(10min) / to_seconds(lab::mean_auto_interval(loss)), 1, 0.2);
 }
 
 TEST_P(AutoInterval, IsRefusedWhileAnOlderMemberRuns) {
   make({.size = 3});
-  core::Config older = world().config(HostId{0});
+  gossip::Config older = world().config(HostId{0});
   older.protocol = 2;
   older.tags["rollcall.v"] = "1-2 0.2.0";
   world().set_config(HostId{0}, older);
   ASSERT_EQ(cluster_->form(), "");
 
-  EXPECT_EQ(switch_to_auto(), core::CommandResult::invalid);
+  EXPECT_EQ(switch_to_auto(), gossip::CommandResult::invalid);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, AutoInterval, testing::ValuesIn(seeds(6)), seed_name);

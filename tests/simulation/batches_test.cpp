@@ -101,7 +101,7 @@ TEST_P(Batches, DoNotDelayTheEndOfAService) {
   world_.command(4, member::DeregisterService{std::string(common_service)});
   EXPECT_TRUE(crowd_.soon_all(
       [this](std::size_t one) {
-        const core::MemberTable& table = crowd_.node(one).members();
+        const gossip::MemberTable& table = crowd_.node(one).members();
         return member::services_of(table, table.find(world_.name(4)).value()).empty();
       },
       20ms));
@@ -112,7 +112,7 @@ TEST_P(Batches, DoNotLetAnIntroducerCreateASecondLog) {
       crowd_.start({.begins_alone = true, .begin_silence = 3s, .has_seeds = false});
   world_.run_for(2800ms);
   begin_burst();
-  world_.command(late, core::JoinCommand{{world_.world().seed_of(WholeCluster::host(0))}});
+  world_.command(late, gossip::JoinCommand{{world_.world().seed_of(WholeCluster::host(0))}});
   ASSERT_TRUE(crowd_.soon([&] { return !crowd_.status(late).log.is_nobody(); }));
   EXPECT_EQ(crowd_.status(late).log, crowd_.status(0).log);
 }
@@ -171,10 +171,10 @@ TEST(LargeCluster, GetsAllCoordinatesWithoutGossip) {
   Crowd crowd;
   crowd.join(135);
   crowd.world.run_for(4min);
-  const core::MemberTable& table = crowd.node(77).members();
+  const gossip::MemberTable& table = crowd.node(77).members();
   EXPECT_EQ(std::ranges::count_if(
                 table.live(),
-                [&](core::Slot slot) { return member::coordinates_of(table, slot).has_value(); }),
+                [&](gossip::Slot slot) { return member::coordinates_of(table, slot).has_value(); }),
             136);
 }
 

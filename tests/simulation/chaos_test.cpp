@@ -94,16 +94,17 @@ class Chaos : public SimulationTest {
   }
   void leave_or_join(HostId host) {
     if (!world().is_running(host)) return;
-    if (world().node(host).phase() == core::Phase::left) {
+    if (world().node(host).phase() == gossip::Phase::left) {
       join(host);
     } else {
-      world().command(host, core::LeaveCommand{});
+      world().command(host, gossip::LeaveCommand{});
     }
   }
   void join(HostId host) {
-    world().command(host, core::JoinCommand{.seeds = {cluster_->seed(), world().seed_of(HostId{1}),
-                                                      world().seed_of(HostId{2})},
-                                            .keep_trying = true});
+    world().command(host,
+                    gossip::JoinCommand{.seeds = {cluster_->seed(), world().seed_of(HostId{1}),
+                                                  world().seed_of(HostId{2})},
+                                        .keep_trying = true});
   }
 
   std::vector<std::pair<HostId, HostId>> cuts_;

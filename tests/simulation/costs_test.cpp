@@ -60,7 +60,7 @@ class CostMeter {
   }
 
   Crowd crowd_;
-  std::map<std::size_t, core::Counters> sent_;
+  std::map<std::size_t, gossip::Counters> sent_;
   Cost before_;
 };
 

@@ -65,7 +65,7 @@ TEST_P(Crash, OfASilentHostIsKnownWithinItsPauseBudget) {
 }
 
 TEST_P(Crash, OfASilentHostIsKnownIfProbesAreFurtherApartThanThePauseBudget) {
-  core::Config config;
+  gossip::Config config;
   config.probe_interval = 30s;
   make_joined({.size = 4, .config = config});
   world().run_for(2min);
@@ -118,8 +118,8 @@ TEST_P(Crash, OfSeveralAtOnceFailsThemAndNobodyElse) {
 }
 
 TEST_P(Crash, IsDetectedByProfileSwimWithinItsFormulas) {
-  core::Config config;
-  config.profile = core::Profile::swim;
+  gossip::Config config;
+  config.profile = gossip::Profile::swim;
   make_joined({.size = 10, .config = config});
   world().run_for(5s);
 

@@ -37,15 +37,16 @@ class Crowd : public LogScript {
   bool soon_all(const std::function<bool(std::size_t)>& holds, Duration limit) {
     return soon([&] { return std::ranges::all_of(running(), holds); }, limit);
   }
-  [[nodiscard]] const core::Node& node(std::size_t member) const {
+  [[nodiscard]] const gossip::Node& node(std::size_t member) const {
     return world.local(member).node();
   }
   /// It lists exactly those that run, with their services.
   [[nodiscard]] bool knows_all(std::size_t member) const {
-    const core::MemberTable& table = node(member).members();
+    const gossip::MemberTable& table = node(member).members();
     return table.live_count() == running().size() &&
-           std::ranges::all_of(table.live(), [&](core::Slot slot) {
-             return table.facts().find(slot, std::to_underlying(core::Topic::services)) != nullptr;
+           std::ranges::all_of(table.live(), [&](gossip::Slot slot) {
+             return table.facts().find(slot, std::to_underlying(gossip::Topic::services)) !=
+                    nullptr;
            });
   }
   bool meets(Duration limit) {

@@ -22,14 +22,15 @@ class Facts : public SimulationTest {
     return text;
   }
   void say(HostId host, const std::string& text) {
-    world().command(host, core::SetTagsCommand{{{"base", std::string(950, 'b')}, {"text", text}}});
+    world().command(host,
+                    gossip::SetTagsCommand{{{"base", std::string(950, 'b')}, {"text", text}}});
   }
   /// How many know it.
   [[nodiscard]] std::size_t count(HostId host, const std::string& text) {
     return static_cast<std::size_t>(std::ranges::count_if(world().hosts(), [&](HostId observer) {
-      const core::MemberTable& table = world().node(observer).members();
+      const gossip::MemberTable& table = world().node(observer).members();
       const auto slot = table.find(world().name(host));
-      return slot && core::tag_of(table, *slot, "text") == text;
+      return slot && gossip::tag_of(table, *slot, "text") == text;
     }));
   }
   [[nodiscard]] bool all_know(HostId host, const std::string& text) {
@@ -90,8 +91,8 @@ class ManyFacts : public testing::Test {
   static constexpr std::size_t members = 1000;
   static constexpr std::size_t bytes_each = 4096;
 
-  static core::Config config(std::size_t number, std::size_t bytes) {
-    core::Config config;
+  static gossip::Config config(std::size_t number, std::size_t bytes) {
+    gossip::Config config;
     config.name = sample::host_name(number);
     if (bytes > 0) config.tags = {{"text", std::string(bytes, 'x')}};
     return config;
@@ -142,10 +143,10 @@ TEST_F(ManyFacts, AChangeReachesTheLastInTwentyMilliseconds) {
     tags["more"] = std::string(100, static_cast<char>('a' + round));
     tags["base"] = std::string(900, 'b');  // leaves no room in the record
     const Instant begin = world->now();
-    world->command(HostId{7}, core::SetTagsCommand{tags});
+    world->command(HostId{7}, gossip::SetTagsCommand{tags});
     const auto knows = [&](HostId host) {
-      const core::MemberTable& table = world->node(host).members();
-      return core::tag_of(table, *table.find(sample::host_name(7)), "more") == tags["more"];
+      const gossip::MemberTable& table = world->node(host).members();
+      return gossip::tag_of(table, *table.find(sample::host_name(7)), "more") == tags["more"];
     };
     ASSERT_TRUE(
         world->run_until([&] { return std::ranges::all_of(world->hosts(), knows); }, 5s, 1ms));

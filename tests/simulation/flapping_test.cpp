@@ -20,12 +20,12 @@ class Flapping : public SimulationTest {
     }
   }
   /// What the observer holds against the host; nothing if nothing.
-  [[nodiscard]] std::optional<core::Steadiness> held_against(HostId host, HostId observer) {
-    const core::Node& node = world().node(observer);
+  [[nodiscard]] std::optional<gossip::Steadiness> held_against(HostId host, HostId observer) {
+    const gossip::Node& node = world().node(observer);
     const auto slot = node.members().find(world().name(host));
     const auto list = node.unsteady();
     const auto found = std::ranges::find(
-        list, slot, [](const core::Steadiness& one) { return std::optional(one.slot); });
+        list, slot, [](const gossip::Steadiness& one) { return std::optional(one.slot); });
     return found == list.end() ? std::nullopt : std::optional(*found);
   }
   std::optional<Duration> known_after(HostId host, Duration limit, void (World::*fault)(HostId)) {
@@ -45,7 +45,7 @@ TEST_P(Flapping, IsHeldAgainstTheNameThroughAllItsLives) {
   ASSERT_TRUE(held);
   EXPECT_GE(held->flaps, 6U);
   EXPECT_GT(held->penalty, 4);
-  EXPECT_GT(held->time_allowed, 2 * core::suspicion_time_auto);
+  EXPECT_GT(held->time_allowed, 2 * gossip::suspicion_time_auto);
   EXPECT_FALSE(held_against(HostId{2}, HostId{5}));
 }
 
@@ -73,9 +73,9 @@ TEST_P(Flapping, DelaysASilentDeathWithinABound) {
   const auto steady = known_after(HostId{4}, 20s, &World::power_off);
 
   ASSERT_TRUE(flapping && steady);
-  EXPECT_GT(*flapping, *steady + core::suspicion_time_auto) << "it was given more time";
+  EXPECT_GT(*flapping, *steady + gossip::suspicion_time_auto) << "it was given more time";
   // A probe's time, the hold-down of two budgets, and three times the time with its witnesses.
-  EXPECT_LT(*flapping, 3s + 5 * core::suspicion_time_auto);
+  EXPECT_LT(*flapping, 3s + 5 * gossip::suspicion_time_auto);
 }
 
 TEST_P(Flapping, LetsALongerPausePassThanOneOfASteadyMember) {

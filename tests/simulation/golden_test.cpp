@@ -52,8 +52,8 @@ class HashingBuffer final : public std::streambuf {
 };
 
 /// Every fault and every shape of chance that the world has, in one minute.
-void live_through_a_busy_minute(core::Profile profile, std::ostream& transcript) {
-  core::Config config;
+void live_through_a_busy_minute(gossip::Profile profile, std::ostream& transcript) {
+  gossip::Config config;
   config.profile = profile;
   Cluster cluster({.size = 12,
                    .world = {.seed = 2026,
@@ -103,7 +103,7 @@ void live_through_a_busy_minute(core::Profile profile, std::ostream& transcript)
 std::string hash_of_busy_minutes() {
   HashingBuffer buffer;
   std::ostream transcript(&buffer);
-  for (const core::Profile profile : {core::Profile::rollcall, core::Profile::swim}) {
+  for (const gossip::Profile profile : {gossip::Profile::rollcall, gossip::Profile::swim}) {
     live_through_a_busy_minute(profile, transcript);
   }
   return buffer.text();

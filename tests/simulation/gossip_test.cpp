@@ -7,28 +7,28 @@
 namespace rollcall::sim {
 namespace {
 
-core::Config gossip() {
-  core::Config config;
-  config.detector = core::DetectorKind::gossip;
+gossip::Config gossip() {
+  gossip::Config config;
+  config.detector = gossip::DetectorKind::gossip;
   return config;
 }
 
-core::Config gossip_by_accrual() {
-  core::Config config = gossip();
+gossip::Config gossip_by_accrual() {
+  gossip::Config config = gossip();
   config.accrual_threshold = 8;
   return config;
 }
 
-core::Config gossip_by_broadcast() {
-  core::Config config = gossip();
+gossip::Config gossip_by_broadcast() {
+  gossip::Config config = gossip();
   config.broadcast = true;
-  config.heartbeat_cast = core::HeartbeatCast::broadcast;
+  config.heartbeat_cast = gossip::HeartbeatCast::broadcast;
   return config;
 }
 
 class Gossip : public SimulationTest {
  protected:
-  void make_gossip(std::size_t size, double loss = 0, const core::Config& config = gossip()) {
+  void make_gossip(std::size_t size, double loss = 0, const gossip::Config& config = gossip()) {
     make_joined({.size = size, .world = {.link = {.loss = loss}}, .config = config});
     world().run_for(10s);
   }

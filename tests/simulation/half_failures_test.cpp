@@ -299,7 +299,7 @@ TEST(TwoLeaveWithoutASpare, BothAreStillNeededAndTheThirdKnowsIt) {
   }
   for (const std::size_t one : {0U, 1U}) {
     ASSERT_TRUE(script.soon([&] { return script.world.log(one)->replica().has_handed_over(); }));
-    script.world.command(one, core::LeaveCommand{});
+    script.world.command(one, gossip::LeaveCommand{});
   }
   script.world.run_for(5s);
   EXPECT_TRUE(script.status(0).is_still_needed && script.status(1).is_still_needed);

@@ -14,13 +14,13 @@ namespace {
 class Identities : public SimulationTest {
  protected:
   void make_joined_with_identities(std::size_t size, double loss) {
-    core::Config config;
+    gossip::Config config;
     config.notary = &notary_;
     make_joined({.size = size, .world = {.link = {.loss = loss}}, .config = config});
   }
-  core::FakeNotary notary_;
+  gossip::FakeNotary notary_;
   void set_tags(HostId host, std::size_t bytes) {
-    world().command(host, core::SetTagsCommand{{{"text", std::string(bytes, 'x')}}});
+    world().command(host, gossip::SetTagsCommand{{{"text", std::string(bytes, 'x')}}});
   }
 };
 

@@ -22,7 +22,7 @@ TEST_P(Joining, EverybodyListsEverybodyWhoJoinedThroughOne) {
   EXPECT_EQ(cluster_->form(5s), "");
 
   EXPECT_EQ(failures(), 0U);
-  EXPECT_EQ(verdicts().count(core::EventKind::member_suspect), 0U);
+  EXPECT_EQ(verdicts().count(gossip::EventKind::member_suspect), 0U);
 }
 
 TEST_P(Joining, SucceedsUnderLoss) {
@@ -52,7 +52,7 @@ TEST_P(Joining, LoneMemberFindsTheClusterWhenASeedAppears) {
   make({.size = 3});
   world().start(HostId{1}, {cluster_->seed()});
   world().run_for(20s);
-  EXPECT_EQ(world().node(HostId{1}).phase(), core::Phase::alone);
+  EXPECT_EQ(world().node(HostId{1}).phase(), gossip::Phase::alone);
 
   world().start(HostId{0});
   world().start(HostId{2}, {cluster_->seed()});
@@ -91,9 +91,9 @@ TEST_P(Joining, RemembersItsPeersThoughItLeavesAtOnce) {
   ASSERT_TRUE(world().run_until([&] { return world().node(HostId{0}).members().size() == 3; }, 5s));
 
   // The first one was never told of anybody: it has only what it kept within this moment.
-  world().command(HostId{0}, core::LeaveCommand{});
-  ASSERT_TRUE(
-      world().run_until([&] { return world().node(HostId{0}).phase() == core::Phase::left; }, 3s));
+  world().command(HostId{0}, gossip::LeaveCommand{});
+  ASSERT_TRUE(world().run_until(
+      [&] { return world().node(HostId{0}).phase() == gossip::Phase::left; }, 3s));
   ASSERT_FALSE(world().saved_peers(HostId{0}).empty());
   world().crash(HostId{0});
   world().restart(HostId{0}, Disk::kept);
@@ -184,11 +184,11 @@ TEST_P(JoiningByLan, FindsTheClusterWhenNoSeedAnswers) {
 
   world().start(HostId{3}, {{.host = "10.9.9.9", .port = 7420}});
   world().run_for(500ms);
-  EXPECT_EQ(world().node(HostId{3}).join_stage(), core::JoinStage::seeds);
+  EXPECT_EQ(world().node(HostId{3}).join_stage(), gossip::JoinStage::seeds);
 
   // Long before the silent seed is given up.
   EXPECT_EQ(cluster_->converge(1s), "");
-  EXPECT_EQ(world().node(HostId{3}).join_stage(), core::JoinStage::none);
+  EXPECT_EQ(world().node(HostId{3}).join_stage(), gossip::JoinStage::none);
 }
 
 TEST_P(JoiningByLan, TwoGroupsThatFormedApartBecomeOne) {
@@ -208,14 +208,14 @@ TEST_P(JoiningByLan, ALoneMemberThatWasCancelledIsFoundButSeeksNobody) {
   make_on_lan(2);
   world().start(HostId{0});
   world().run_for(500ms);
-  EXPECT_EQ(world().node(HostId{0}).join_stage(), core::JoinStage::lan);
+  EXPECT_EQ(world().node(HostId{0}).join_stage(), gossip::JoinStage::lan);
 
-  const auto cancelled = world().command(HostId{0}, core::CancelJoinCommand{});
+  const auto cancelled = world().command(HostId{0}, gossip::CancelJoinCommand{});
   world().run_for(30s);
 
   ASSERT_NE(world().outcome(cancelled), nullptr);
-  EXPECT_EQ(world().node(HostId{0}).phase(), core::Phase::alone);
-  EXPECT_EQ(world().node(HostId{0}).join_stage(), core::JoinStage::none);
+  EXPECT_EQ(world().node(HostId{0}).phase(), gossip::Phase::alone);
+  EXPECT_EQ(world().node(HostId{0}).join_stage(), gossip::JoinStage::none);
   world().start(HostId{1});
   EXPECT_EQ(cluster_->converge(15s), "");
 }
@@ -233,7 +233,7 @@ TEST_P(JoiningByLan, OfManyMembersAFewAnswer) {
 
   EXPECT_EQ(cluster_->converge(5s), "");
   EXPECT_GE(answers, 1U);
-  EXPECT_LE(answers, 3 * core::LanSearch::answers_wanted);
+  EXPECT_LE(answers, 3 * gossip::LanSearch::answers_wanted);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, JoiningByLan, testing::ValuesIn(seeds(50)), seed_name);
@@ -247,8 +247,8 @@ TEST_P(JoiningByHostsFile, ReadsTheFileAnewAtEachTry) {
   world().start(HostId{0});
   world().start(HostId{1});
   world().run_for(10s);
-  EXPECT_EQ(world().node(HostId{1}).phase(), core::Phase::alone);
-  EXPECT_EQ(world().node(HostId{1}).join_stage(), core::JoinStage::waiting);
+  EXPECT_EQ(world().node(HostId{1}).phase(), gossip::Phase::alone);
+  EXPECT_EQ(world().node(HostId{1}).join_stage(), gossip::JoinStage::waiting);
 
   world().set_hosts(HostId{1}, {cluster_->seed()});
 

@@ -7,16 +7,16 @@ namespace {
 
 class Leaving : public SimulationTest {
  protected:
-  [[nodiscard]] bool all_list(HostId absent, const LifeId& life, core::State state) {
+  [[nodiscard]] bool all_list(HostId absent, const LifeId& life, gossip::State state) {
     for (const HostId host : world().hosts()) {
       if (host == absent || !world().is_running(host)) continue;
-      const core::MemberTable& table = world().node(host).members();
+      const gossip::MemberTable& table = world().node(host).members();
       const auto slot = table.find(life);
       if (!slot || table.at(*slot).state != state) return false;
     }
     return true;
   }
-  bool run_until_done(core::CommandId id, Duration limit) {
+  bool run_until_done(gossip::CommandId id, Duration limit) {
     return world().run_until([&] { return world().outcome(id) != nullptr; }, limit);
   }
 };
@@ -27,17 +27,17 @@ TEST_P(Leaving, IsKnownToAllAndNeverAFailure) {
   const HostId host = draw_host();
   const LifeId life = cluster_->life(host).id;
 
-  const auto leave = world().command(host, core::LeaveCommand{});
+  const auto leave = world().command(host, gossip::LeaveCommand{});
   ASSERT_TRUE(run_until_done(leave, 3s));
-  EXPECT_EQ(world().outcome(leave)->result, core::CommandResult::done);
+  EXPECT_EQ(world().outcome(leave)->result, gossip::CommandResult::done);
   world().crash(host);
   world().run_for(1s);
 
-  EXPECT_TRUE(all_list(host, life, core::State::left));
+  EXPECT_TRUE(all_list(host, life, gossip::State::left));
   world().run_for(30s);
-  EXPECT_TRUE(all_list(host, life, core::State::left));
+  EXPECT_TRUE(all_list(host, life, gossip::State::left));
   EXPECT_EQ(failures(), 0U);
-  EXPECT_EQ(verdicts().count(core::EventKind::member_suspect), 0U);
+  EXPECT_EQ(verdicts().count(gossip::EventKind::member_suspect), 0U);
 }
 
 TEST_P(Leaving, UnderLossIsKnownToAllAndNeverAFailure) {
@@ -46,12 +46,12 @@ TEST_P(Leaving, UnderLossIsKnownToAllAndNeverAFailure) {
   const HostId host = draw_host();
   const LifeId life = cluster_->life(host).id;
 
-  const auto leave = world().command(host, core::LeaveCommand{});
+  const auto leave = world().command(host, gossip::LeaveCommand{});
   ASSERT_TRUE(run_until_done(leave, 3s));
   world().crash(host);
   world().run_for(5s);
 
-  EXPECT_TRUE(all_list(host, life, core::State::left));
+  EXPECT_TRUE(all_list(host, life, gossip::State::left));
   EXPECT_EQ(failures(), 0U);
 }
 
@@ -66,10 +66,10 @@ TEST_P(Leaving, BeforeTheWelcomeHasArrivedIsNoFailureEither) {
   ASSERT_TRUE(world().run_until(is_let_in, 1s, 10us));
   ASSERT_EQ(world().node(host).members().live_count(), 1U);  // it knows nobody whom it could tell
 
-  world().command(host, core::LeaveCommand{});
+  world().command(host, gossip::LeaveCommand{});
   world().run_for(20s);
 
-  EXPECT_TRUE(all_list(host, life, core::State::left));
+  EXPECT_TRUE(all_list(host, life, gossip::State::left));
   EXPECT_EQ(failures(), 0U);
 }
 
@@ -78,9 +78,9 @@ TEST_P(Leaving, CanBeFollowedByANewLife) {
   world().run_for(5s);
   const HostId host = draw_joiner();
   const LifeId old = cluster_->life(host).id;
-  ASSERT_TRUE(run_until_done(world().command(host, core::LeaveCommand{}), 3s));
+  ASSERT_TRUE(run_until_done(world().command(host, gossip::LeaveCommand{}), 3s));
 
-  world().command(host, core::JoinCommand{.seeds = {cluster_->seed()}});
+  world().command(host, gossip::JoinCommand{.seeds = {cluster_->seed()}});
 
   EXPECT_EQ(cluster_->converge(5s), "");
   EXPECT_NE(cluster_->life(host).id, old);
@@ -96,12 +96,12 @@ TEST_P(Leaving, ForcedUponAFailedMemberIsKnownToAll) {
   world().run_for(5s);
 
   const auto force =
-      world().command(HostId{0}, core::ForceLeaveCommand{.name = world().name(host)});
+      world().command(HostId{0}, gossip::ForceLeaveCommand{.name = world().name(host)});
   world().run_for(5s);
 
   ASSERT_NE(world().outcome(force), nullptr);
-  EXPECT_EQ(world().outcome(force)->result, core::CommandResult::done);
-  EXPECT_TRUE(all_list(host, life, core::State::left));
+  EXPECT_EQ(world().outcome(force)->result, gossip::CommandResult::done);
+  EXPECT_TRUE(all_list(host, life, gossip::State::left));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Leaving, testing::ValuesIn(seeds(50)), seed_name);

@@ -28,7 +28,7 @@ class LogMeeting : public testing::Test, protected LogScript {
     return status(first).log;
   }
   void join(std::size_t member, std::size_t seed) {
-    world.command(member, core::JoinCommand{{world.world().seed_of(WholeCluster::host(seed))}});
+    world.command(member, gossip::JoinCommand{{world.world().seed_of(WholeCluster::host(seed))}});
   }
   bool follow(const Members& members, const consensus::LogId& log, Duration limit = 10s) {
     const auto follows = [&](std::size_t member) { return status(member).log == log; };

@@ -14,7 +14,7 @@ class RemovalByLog : public SimulationTest {
     removed_ = draw_joiner();
     life_ = member().life();
   }
-  const core::Node& member() { return world().node(removed_); }
+  const gossip::Node& member() { return world().node(removed_); }
   void fail_by(const HostLoss& loss) {
     world().set_loss(removed_, loss);
     world().run_for(40s);
@@ -22,7 +22,8 @@ class RemovalByLog : public SimulationTest {
     ASSERT_EQ(member().life(), life_);
   }
   void read_removal(std::uint64_t boot_above = 0) {
-    world().command(removed_, core::BeginLifeCommand{.ended = life_.id, .boot_above = boot_above});
+    world().command(removed_,
+                    gossip::BeginLifeCommand{.ended = life_.id, .boot_above = boot_above});
   }
 
   HostId removed_{};
@@ -36,7 +37,7 @@ TEST_P(RemovalByLog, PutsAMemberAsideThatSpokeButDidNotHear) {
   read_removal();
   world().run_for(3s);
 
-  EXPECT_EQ(member().phase(), core::Phase::aside);
+  EXPECT_EQ(member().phase(), gossip::Phase::aside);
   EXPECT_EQ(member().life(), life_);
   EXPECT_EQ(cluster_->converge(60s), "");
 }
@@ -48,7 +49,7 @@ TEST_P(RemovalByLog, BringsAMachineThatWasSilentBackAtOnce) {
   read_removal();
   world().run_for(3s);
 
-  EXPECT_EQ(member().phase(), core::Phase::joined);
+  EXPECT_EQ(member().phase(), gossip::Phase::joined);
   EXPECT_EQ(member().life().boot, life_.boot + 1);
   EXPECT_EQ(cluster_->converge(5s), "");
 }

@@ -30,7 +30,7 @@ class Lookups : public testing::Test {
     for (std::size_t other = 0; other < world_.size(); ++other) {
       if (other == owner) continue;
       const member::LocalMember& local = world_.local(other);
-      const core::Slot slot = local.node().members().find(world_.name(owner)).value();
+      const gossip::Slot slot = local.node().members().find(world_.name(owner)).value();
       if (local.restarting().contains(slot) ||
           !member::services_of(local.node().members(), slot).empty()) {
         ++count;
@@ -149,9 +149,9 @@ class LookupsByTags : public Lookups {
     const Tags all = many_tags();
     const auto misses = [&] {
       if (!world_.answers_lookups(member)) return false;
-      const core::MemberTable& members = world_.local(member).node().members();
-      const core::Slot slot = members.find(world_.name(owner)).value();
-      return core::user_tags_of(members, slot) != all;
+      const gossip::MemberTable& members = world_.local(member).node().members();
+      const gossip::Slot slot = members.find(world_.name(owner)).value();
+      return gossip::user_tags_of(members, slot) != all;
     };
     return world_.world().run_until(misses, time, 500us);
   }

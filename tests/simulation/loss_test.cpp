@@ -39,7 +39,7 @@ TEST_P(Loss, OfMostOfOneMembersPacketsPutsItAsideUntilItsNetworkIsSound) {
   world().run_for(4min);
   EXPECT_EQ(failures(), world().host_count()) << "once, at each";
   EXPECT_EQ(verdicts().verdict_count(life), world().host_count());
-  EXPECT_EQ(world().node(gray).phase(), core::Phase::aside);
+  EXPECT_EQ(world().node(gray).phase(), gossip::Phase::aside);
 
   world().set_loss(gray, {});
   EXPECT_EQ(cluster_->converge(60s), "");
@@ -52,7 +52,7 @@ TEST_P(Loss, AMemberThatStandsAsideComesBackAlthoughMostOthersHaveEndedMeanwhile
   const HostId gray = draw_joiner();
   world().set_loss(gray, {.in = 0.8});
   world().run_for(4min);
-  ASSERT_EQ(world().node(gray).phase(), core::Phase::aside);
+  ASSERT_EQ(world().node(gray).phase(), gossip::Phase::aside);
   for (std::size_t i = 1, left = 12; left > 0; ++i) {
     const HostId host{static_cast<std::uint32_t>(i)};
     if (host == gray) continue;
@@ -72,15 +72,15 @@ TEST_P(Loss, AMemberThatStandsAsideCanLeave) {
   const HostId gray = draw_host();
   world().set_loss(gray, {.out = 0.8});
   world().run_for(4min);
-  ASSERT_EQ(world().node(gray).phase(), core::Phase::aside);
+  ASSERT_EQ(world().node(gray).phase(), gossip::Phase::aside);
 
-  world().command(gray, core::LeaveCommand{});
+  world().command(gray, gossip::LeaveCommand{});
   world().run_for(10s);
 
-  EXPECT_EQ(world().node(gray).phase(), core::Phase::left);
+  EXPECT_EQ(world().node(gray).phase(), gossip::Phase::left);
   world().set_loss(gray, {});
   world().run_for(60s);
-  EXPECT_EQ(world().node(gray).phase(), core::Phase::left) << "it does not come back by itself";
+  EXPECT_EQ(world().node(gray).phase(), gossip::Phase::left) << "it does not come back by itself";
 }
 
 TEST_P(Loss, AMemberThatStandsAsideComesBackAtOnceWhenToldTo) {
@@ -89,10 +89,10 @@ TEST_P(Loss, AMemberThatStandsAsideComesBackAtOnceWhenToldTo) {
   const HostId gray = draw_joiner();
   world().set_loss(gray, {.in = 0.8});
   world().run_for(4min);
-  ASSERT_EQ(world().node(gray).phase(), core::Phase::aside);
+  ASSERT_EQ(world().node(gray).phase(), gossip::Phase::aside);
   world().set_loss(gray, {});
 
-  world().command(gray, core::JoinCommand{.seeds = {cluster_->seed()}, .keep_trying = false});
+  world().command(gray, gossip::JoinCommand{.seeds = {cluster_->seed()}, .keep_trying = false});
 
   EXPECT_EQ(cluster_->converge(5s), "");
   world().run_for(60s);

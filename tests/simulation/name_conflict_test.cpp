@@ -8,7 +8,7 @@ namespace {
 class NameConflict : public SimulationTest {
  protected:
   [[nodiscard]] bool is_out(HostId host) const {
-    return cluster_->world().node(host).phase() == core::Phase::conflict;
+    return cluster_->world().node(host).phase() == gossip::Phase::conflict;
   }
 };
 
@@ -25,7 +25,7 @@ TEST_P(NameConflict, NewcomerIsRefusedAndTheHolderStays) {
   EXPECT_FALSE(is_out(HostId{2}));
   EXPECT_EQ(cluster_->life(HostId{2}), holder);
   EXPECT_EQ(convergence_gap(world(), range(0, 5)), "");
-  EXPECT_GE(verdicts().count(core::EventKind::name_conflict), 1U);
+  EXPECT_GE(verdicts().count(gossip::EventKind::name_conflict), 1U);
   EXPECT_EQ(failures(), 0U);
 }
 
@@ -59,7 +59,7 @@ TEST_P(NameConflict, OfTwoThatMeetWhenAPartitionHealsOneStandsDown) {
   std::vector<HostId> rest = range(0, 11);
   std::erase(rest, is_out(twin) ? twin : HostId{2});
   EXPECT_EQ(convergence_gap(world(), rest), "");
-  EXPECT_GE(verdicts().count(core::EventKind::name_conflict), 1U);
+  EXPECT_GE(verdicts().count(gossip::EventKind::name_conflict), 1U);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, NameConflict, testing::ValuesIn(seeds(50)), seed_name);

@@ -28,7 +28,8 @@ TEST_P(Partition, OfTwoHalvesHealsByItself) {
   EXPECT_EQ(cluster_->converge(1s), "");
 }
 
-class HealedPartition : public testing::TestWithParam<std::tuple<core::DetectorKind, unsigned>> {};
+class HealedPartition : public testing::TestWithParam<std::tuple<gossip::DetectorKind, unsigned>> {
+};
 
 /// Those that the other side had buried begin new lives; to their own side none of them has failed.
 TEST_P(HealedPartition, BuriesNobodyOnTheSameSide) {
@@ -36,7 +37,7 @@ TEST_P(HealedPartition, BuriesNobodyOnTheSameSide) {
   const auto [detector, seed] = GetParam();
   World world({.seed = seed, .link = {.loss = 0}});
   for (std::uint32_t i = 0; i < 2 * half; ++i) {
-    core::Config config;
+    gossip::Config config;
     config.name = sample::host_name(i);
     config.detector = detector;
     world.add_host(config);
@@ -46,7 +47,7 @@ TEST_P(HealedPartition, BuriesNobodyOnTheSameSide) {
   const std::vector<HostId> hosts = world.hosts();
   const std::vector<HostId> left(hosts.begin(), hosts.begin() + half);
   world.observe([&](const Observation& observation) {
-    if (observation.event.kind != core::EventKind::member_failed) return;
+    if (observation.event.kind != gossip::EventKind::member_failed) return;
     const auto is_left = [&](const std::string& name) {
       return std::ranges::any_of(left, [&](HostId host) { return world.name(host) == name; });
     };
@@ -68,9 +69,9 @@ TEST_P(HealedPartition, BuriesNobodyOnTheSameSide) {
 // Where somebody asked a member in its new life for the old one, before it had heard of the new
 // one.
 INSTANTIATE_TEST_SUITE_P(Found, HealedPartition,
-                         testing::Values(std::tuple{core::DetectorKind::gossip, 13U},
-                                         std::tuple{core::DetectorKind::gossip, 34U},
-                                         std::tuple{core::DetectorKind::pingack, 58U}),
+                         testing::Values(std::tuple{gossip::DetectorKind::gossip, 13U},
+                                         std::tuple{gossip::DetectorKind::gossip, 34U},
+                                         std::tuple{gossip::DetectorKind::pingack, 58U}),
                          [](const auto& found) {
                            return std::string(to_text(std::get<0>(found.param))) + "_seed" +
                                   std::to_string(std::get<1>(found.param));

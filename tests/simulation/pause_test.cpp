@@ -13,7 +13,7 @@ class Pause : public SimulationTest {
   void freeze_with_a_timer_due(HostId host) {
     bool is_due = false;
     const auto input = [&](auto& to, Instant now, auto& effects) {
-      to.on_unreachable({}, core::Unreachable::network, now, effects);
+      to.on_unreachable({}, gossip::Unreachable::network, now, effects);
       is_due = to.next_deadline() < now;
     };
     ASSERT_TRUE(world().run_until(
@@ -78,15 +78,15 @@ TEST_P(Pause, ThatEndsWithTheSuspicionIsRefuted) {
   const HostId host = draw_host();
 
   world().freeze(host);
-  for (int step = 0; step < 1000 && verdicts().count(core::EventKind::member_suspect) == 0;
+  for (int step = 0; step < 1000 && verdicts().count(gossip::EventKind::member_suspect) == 0;
        ++step) {
     world().run_for(10ms);
   }
   world().thaw(host);
   world().run_for(20s);
 
-  EXPECT_GT(verdicts().count(core::EventKind::member_suspect), 0U);
-  EXPECT_GT(verdicts().count(core::EventKind::member_alive), 0U);
+  EXPECT_GT(verdicts().count(gossip::EventKind::member_suspect), 0U);
+  EXPECT_GT(verdicts().count(gossip::EventKind::member_alive), 0U);
   EXPECT_EQ(failures(), 0U);
   EXPECT_EQ(cluster_->converge(1s), "");
 }
@@ -106,7 +106,7 @@ TEST_P(Pause, BeyondTheBudgetFailsAndThenANewLifeIsAliveEverywhereAtOnce) {
 
   EXPECT_EQ(cluster_->converge(1s), "");
   world().run_for(20s);
-  EXPECT_EQ(verdicts().count(core::EventKind::member_failed), 9U);
+  EXPECT_EQ(verdicts().count(gossip::EventKind::member_failed), 9U);
   EXPECT_EQ(cluster_->converge(1s), "");
 }
 
@@ -118,7 +118,7 @@ TEST_P(Pause, AccusesNobodyOnWaking) {
   world().observe([&](const Observation& observation) {
     const auto kind = observation.event.kind;
     const bool accuses =
-        kind == core::EventKind::member_suspect || kind == core::EventKind::member_failed;
+        kind == gossip::EventKind::member_suspect || kind == gossip::EventKind::member_failed;
     if (accuses && observation.event.name != world().name(host)) ++accusations;
   });
 
@@ -171,8 +171,8 @@ TEST_P(Pause, WithATimerDueDoesNotCountAgainstASuspect) {
   const HostId accuser{0};
   const HostId suspect{1};
   world().freeze(suspect);
-  ASSERT_TRUE(
-      world().run_until([&] { return verdicts().count(core::EventKind::member_suspect) > 0; }, 5s));
+  ASSERT_TRUE(world().run_until(
+      [&] { return verdicts().count(gossip::EventKind::member_suspect) > 0; }, 5s));
 
   freeze_with_a_timer_due(accuser);
   world().run_for(1min);
@@ -190,8 +190,8 @@ TEST_P(Pause, OfTheAccusersDoesNotCountAgainstASuspect) {
   world().run_for(5s);
   const HostId suspect{3};
   world().freeze(suspect);
-  ASSERT_TRUE(
-      world().run_until([&] { return verdicts().count(core::EventKind::member_suspect) > 0; }, 5s));
+  ASSERT_TRUE(world().run_until(
+      [&] { return verdicts().count(gossip::EventKind::member_suspect) > 0; }, 5s));
 
   for (const HostId host : range(0, 3)) world().freeze(host);
   world().run_for(1min);
@@ -237,7 +237,7 @@ TEST_P(Pause, OfTheReceivingSideFailsNobodyElseHoweverLong) {
   const HostId host = draw_host();
   std::vector<std::string> failed;
   world().observe([&](const Observation& observation) {
-    if (observation.event.kind == core::EventKind::member_failed) {
+    if (observation.event.kind == gossip::EventKind::member_failed) {
       failed.push_back(observation.event.name);
     }
   });

@@ -24,7 +24,7 @@ enum class Fault : std::uint8_t { power, process };
 
 struct TailCase {
   std::string name;
-  core::Profile profile = core::Profile::rollcall;
+  gossip::Profile profile = gossip::Profile::rollcall;
   double loss = 0;
   Fault fault = Fault::power;
   std::size_t repetitions = 400;
@@ -37,7 +37,7 @@ struct TailCase {
 /// From each loss until the last survivor knew.
 std::vector<Duration> simulate(const TailCase& test) {
   std::vector<Duration> times;
-  core::Config config;
+  gossip::Config config;
   config.profile = test.profile;
   for (std::uint64_t seed = 1; times.size() < test.repetitions; ++seed) {
     lab::Stage stage(
@@ -82,7 +82,7 @@ TEST_P(PlanTail, IsAsPredicted) {
 }
 
 std::vector<TailCase> tail_cases() {
-  constexpr auto swim = core::Profile::swim;
+  constexpr auto swim = gossip::Profile::swim;
   return {{.name = "RollcallSilentLoss"},
           {.name = "RollcallSilentLossAt20PercentLoss",
            .loss = 0.2,

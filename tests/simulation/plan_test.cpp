@@ -19,7 +19,7 @@ namespace {
 
 struct PlanCase {
   std::size_t members = 0;
-  core::Profile profile = core::Profile::rollcall;
+  gossip::Profile profile = gossip::Profile::rollcall;
   double loss = 0;
   int repetitions = 0;
 };
@@ -42,8 +42,8 @@ class Laboratory {
 
   explicit Laboratory(const PlanCase& test) : case_(test), cluster_(options_of(test)), prng_(7) {
     world().observe([this](const Observation& observation) {
-      const core::Publish& event = observation.event;
-      if (event.kind != core::EventKind::member_suspect) return;
+      const gossip::Publish& event = observation.event;
+      if (event.kind != gossip::EventKind::member_suspect) return;
       suspicions_.emplace(event.life.id, event.incarnation);
     });
   }
@@ -81,7 +81,7 @@ class Laboratory {
     // Under light loss, few events decide the traffic, and one minute varies by 3 %.
     const Duration span = case_.loss > 0 && case_.loss <= 0.1 ? 180s : 60s;
     constexpr double header_bytes = 28;
-    const auto total = [&](std::uint64_t core::Counters::* counter) {
+    const auto total = [&](std::uint64_t gossip::Counters::* counter) {
       double sum = 0;
       for (const HostId host : world().hosts()) {
         sum += static_cast<double>(world().node(host).counters().*counter);
@@ -89,12 +89,12 @@ class Laboratory {
       return sum / static_cast<double>(case_.members) / to_seconds(span);
     };
     const std::size_t suspicions = suspicions_.size();
-    const double datagrams = total(&core::Counters::datagrams_sent);
-    const double bytes = total(&core::Counters::bytes_sent);
+    const double datagrams = total(&gossip::Counters::datagrams_sent);
+    const double bytes = total(&gossip::Counters::bytes_sent);
     world().run_for(span);
-    measured.datagrams_per_second = total(&core::Counters::datagrams_sent) - datagrams;
+    measured.datagrams_per_second = total(&gossip::Counters::datagrams_sent) - datagrams;
     measured.bytes_per_second =
-        total(&core::Counters::bytes_sent) - bytes + header_bytes * measured.datagrams_per_second;
+        total(&gossip::Counters::bytes_sent) - bytes + header_bytes * measured.datagrams_per_second;
     measured.suspicions_per_member_hour = static_cast<double>(suspicions_.size() - suspicions) /
                                           static_cast<double>(case_.members) *
                                           (3600 / to_seconds(span));
@@ -121,7 +121,7 @@ class Laboratory {
     const LifeId life = cluster_.life(host).id;
     const Instant since = world().now();
     const std::uint32_t before = incarnation(host, life);
-    world().command(host, core::SetTagsCommand{.tags = {{"turn", std::to_string(before)}}});
+    world().command(host, gossip::SetTagsCommand{.tags = {{"turn", std::to_string(before)}}});
     const auto all_know = [&] {
       return std::ranges::all_of(world().hosts(),
                                  [&](HostId other) { return incarnation(other, life) > before; });
@@ -130,7 +130,7 @@ class Laboratory {
     return world().now() - since;
   }
   [[nodiscard]] std::uint32_t incarnation(HostId observer, const LifeId& life) {
-    const core::MemberTable& members = world().node(observer).members();
+    const gossip::MemberTable& members = world().node(observer).members();
     const auto slot = members.find(life);
     return slot ? members.at(*slot).incarnation : 0;
   }
@@ -156,7 +156,7 @@ std::string words(Duration duration) {
 void print_row(const PlanCase& test, const char* what, const lab::Times& said,
                const std::vector<Duration>& found) {
   std::printf("| %s | %zu | %.0f %% | %s | %s / %s | %s / %s |\n",
-              test.profile == core::Profile::swim ? "swim" : "rollcall", test.members,
+              test.profile == gossip::Profile::swim ? "swim" : "rollcall", test.members,
               100 * test.loss, what, words(said.median).c_str(), words(said.p99).c_str(),
               words(percentile(found, 0.5)).c_str(), words(percentile(found, 0.99)).c_str());
 }
@@ -166,18 +166,18 @@ void print(const PlanCase& test, const lab::Plan& plan, const Measured& measured
   print_row(test, "silent loss", plan.silent_loss, measured.silent_loss);
   print_row(test, "spread", plan.spread, measured.spread);
   std::printf("| %s | %zu | %.0f %% | sent by a member | %.2f/s, %.0f B/s | %.2f/s, %.0f B/s |\n",
-              test.profile == core::Profile::swim ? "swim" : "rollcall", test.members,
+              test.profile == gossip::Profile::swim ? "swim" : "rollcall", test.members,
               100 * test.loss, plan.datagrams_per_second, plan.bytes_per_second,
               measured.datagrams_per_second, measured.bytes_per_second);
   std::printf("| %s | %zu | %.0f %% | suspected an hour | %.3g | %.3g |\n",
-              test.profile == core::Profile::swim ? "swim" : "rollcall", test.members,
+              test.profile == gossip::Profile::swim ? "swim" : "rollcall", test.members,
               100 * test.loss, plan.suspicions_per_member_hour,
               measured.suspicions_per_member_hour);
 }
 
 std::string case_name(const testing::TestParamInfo<PlanCase>& info) {
   const PlanCase& test = info.param;
-  const std::string profile = test.profile == core::Profile::swim ? "Swim" : "Rollcall";
+  const std::string profile = test.profile == gossip::Profile::swim ? "Swim" : "Rollcall";
   const std::string loss = std::to_string(static_cast<int>(100 * test.loss));
   return profile + "Of" + std::to_string(test.members) +
          (test.loss > 0 ? "At" + loss + "PercentLoss" : "");
@@ -206,7 +206,7 @@ TEST_P(PlanBesideSimulation, MediansAreAsPredicted) {
   expect_near(percentile(measured.silent_loss, 0.5), plan.silent_loss.median, 0.15, 3ms,
               "silent loss");
   // News of profile swim goes on at ticks of gossip-interval: the median is one tick or the next.
-  const Duration slack = test.profile == core::Profile::swim ? 250ms : 3ms;
+  const Duration slack = test.profile == gossip::Profile::swim ? 250ms : 3ms;
   expect_near(percentile(measured.spread, 0.5), plan.spread.median, 0.25, slack, "spread");
   const double tolerance = test.loss > 0.1 ? 0.35 : 0.15;
   EXPECT_NEAR(measured.datagrams_per_second / plan.datagrams_per_second, 1, tolerance);
@@ -221,7 +221,7 @@ TEST_P(PlanBesideSimulation, MediansAreAsPredicted) {
 }
 
 std::vector<PlanCase> plan_cases() {
-  constexpr auto swim = core::Profile::swim;
+  constexpr auto swim = gossip::Profile::swim;
   std::vector<PlanCase> all{{.members = 20, .repetitions = 40},
                             {.members = 100, .repetitions = 40},
                             {.members = 300, .repetitions = 12},

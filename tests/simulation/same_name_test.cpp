@@ -57,7 +57,7 @@ TEST_P(SameName, AReusedAddressMergesNothingUntilAnOperatorJoinsThem) {
   EXPECT_THAT(warnings, testing::HasSubstr("another cluster that is also called 'default'"));
   EXPECT_TRUE(write(1) && write(5));
 
-  world.command(4, core::JoinCommand{{world.world().seed_of(WholeCluster::host(0))}});
+  world.command(4, gossip::JoinCommand{{world.world().seed_of(WholeCluster::host(0))}});
   EXPECT_TRUE(converges(15s));
 }
 

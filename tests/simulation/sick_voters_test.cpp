@@ -138,7 +138,7 @@ TEST(OldMember, ThatIsDeadBlocksNewFeaturesUntilItIsForcedOut) {
   EXPECT_FALSE(can_use_slash());
   EXPECT_THAT(script.status(0).outdated_absent, testing::ElementsAre(script.world.name(1)));
 
-  script.world.command(0, core::ForceLeaveCommand{script.world.name(1)});
+  script.world.command(0, gossip::ForceLeaveCommand{script.world.name(1)});
   script.world.run_for(1s);
 
   EXPECT_THAT(script.status(0).outdated_absent, testing::IsEmpty());

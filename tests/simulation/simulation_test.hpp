@@ -31,7 +31,7 @@ class SimulationTest : public testing::TestWithParam<std::uint64_t> {
   [[nodiscard]] World& world() { return cluster_->world(); }
   [[nodiscard]] const VerdictLog& verdicts() const { return cluster_->verdicts(); }
   [[nodiscard]] std::size_t failures() const {
-    return verdicts().count(core::EventKind::member_failed);
+    return verdicts().count(gossip::EventKind::member_failed);
   }
   /// A number in [0, bound), for choosing whom a fault befalls.
   std::size_t draw(std::size_t bound) { return chooser_.below(bound); }

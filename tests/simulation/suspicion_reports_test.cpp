@@ -8,7 +8,7 @@ namespace {
 class SuspicionReports : public SimulationTest {
  protected:
   void make_with(std::size_t reports, std::size_t size) {
-    core::Config config;
+    gossip::Config config;
     config.suspicion_time = 10s;
     config.suspicion_reports = reports;
     make_joined({.size = size, .config = config});

@@ -56,7 +56,7 @@ class FoundByChance : public SimulationTest {};
 
 /// Swarm seed 5911. The verdict is due before the member's samples show that the fault is its own.
 TEST_P(FoundByChance, AMemberThatSuddenlyLosesNineOfTenPacketsFailsNobodyElse) {
-  core::Config config;
+  gossip::Config config;
   config.suspicion_time = 1s;
   make_joined({.size = 12, .config = config});
   world().run_for(10s);

@@ -10,9 +10,9 @@
 namespace rollcall::sim {
 namespace {
 
-using core::DetectorKind;
+using gossip::DetectorKind;
 
-constexpr std::array<core::SettingsChange, 4> four_settings = {{
+constexpr std::array<gossip::SettingsChange, 4> four_settings = {{
     {.detector = DetectorKind::gossip, .suspicion = true},
     {.detector = DetectorKind::pingack, .suspicion = false},
     {.detector = DetectorKind::gossip, .suspicion = false},
@@ -21,18 +21,18 @@ constexpr std::array<core::SettingsChange, 4> four_settings = {{
 
 class Switching : public SimulationTest {
  protected:
-  void change(HostId host, const core::SettingsChange& change) {
-    world().command(host, core::ChangeSettingsCommand{.change = change,
-                                                      .scope = core::SettingsScope::cluster,
-                                                      .expected_number = std::nullopt});
+  void change(HostId host, const gossip::SettingsChange& change) {
+    world().command(host, gossip::ChangeSettingsCommand{.change = change,
+                                                        .scope = gossip::SettingsScope::cluster,
+                                                        .expected_number = std::nullopt});
   }
   void switch_to(DetectorKind kind, HostId host) { change(host, {.detector = kind}); }
 
   /// All have one version, with the same settings.
   [[nodiscard]] bool agree() {
-    const core::VersionedSettings& first = world().node(running().front()).settings();
+    const gossip::VersionedSettings& first = world().node(running().front()).settings();
     return std::ranges::all_of(running(), [&](HostId host) {
-      const core::VersionedSettings& own = world().node(host).settings();
+      const gossip::VersionedSettings& own = world().node(host).settings();
       return own.version == first.version && own.settings == first.settings;
     });
   }
@@ -48,7 +48,7 @@ class Switching : public SimulationTest {
     return world().node(host).settings().version.number;
   }
   [[nodiscard]] bool is_suspected() {
-    return verdicts().count(core::EventKind::member_suspect) > 0;
+    return verdicts().count(gossip::EventKind::member_suspect) > 0;
   }
   HostId draw_other(HostId host) {
     const HostId drawn = draw_host();
@@ -122,7 +122,7 @@ TEST_P(Switching, OnBothSidesOfAPartitionEndsInTheNewest) {
 }
 
 TEST_P(Switching, WhileSomebodyIsSuspectedJudgesNobodyByOldTimers) {
-  for (const core::SettingsChange& settings : four_settings) {
+  for (const gossip::SettingsChange& settings : four_settings) {
     make_joined(8);
     change(HostId{0},
            {.detector = settings.detector == DetectorKind::gossip ? DetectorKind::pingack
@@ -158,7 +158,7 @@ TEST_P(Switching, SuspicionOffFailsNobodyWhoWasMerelySuspected) {
 }
 
 TEST_P(Switching, WhileAMemberIsDeadStillFindsIt) {
-  for (const core::SettingsChange& settings : four_settings) {
+  for (const gossip::SettingsChange& settings : four_settings) {
     make_joined(10);
     world().run_for(5s);
     const HostId dead = draw_joiner();

@@ -119,7 +119,7 @@ TEST_P(Transports, AutoTakesOneMemberRoundItsFirewallAndBack) {
   draw(2) == 0 ? set_udp({blocked}, no_udp) : world().set_firewall(blocked, Rejects::datagrams);
   world().run_for(1min);
   world().command(blocked,
-                  core::SetTagsCommand{{{"topology.kubernetes.io/zone", "europe-west3-b"}}});
+                  gossip::SetTagsCommand{{{"topology.kubernetes.io/zone", "europe-west3-b"}}});
   EXPECT_EQ(cluster_->converge(1s), "");
   EXPECT_EQ(world().node(blocked).queue_sizes().detours, 29U);
 
@@ -148,7 +148,7 @@ TEST_P(Transports, ABlockedMemberWarnsEvenIfTheOthersNoticeFirst) {
 
 TEST_P(Transports, ChangeInARollingRestartBesideAnOlderMember) {
   make(with(Transport::udp, 8));
-  core::Config older = world().config(HostId{0});
+  gossip::Config older = world().config(HostId{0});
   older.protocol = 2;
   older.tags["rollcall.v"] = "1-2 0.2.0";
   world().set_config(HostId{0}, older);
@@ -156,7 +156,7 @@ TEST_P(Transports, ChangeInARollingRestartBesideAnOlderMember) {
 
   for (const Transport next : {Transport::tcp, Transport::quic, Transport::automatic}) {
     for (const HostId host : range(1, 8)) {
-      core::Config config = world().config(host);
+      gossip::Config config = world().config(host);
       config.transport = next;
       world().crash(host);
       world().set_config(host, config);
@@ -176,12 +176,12 @@ TEST_P(Transports, AFloodOfIdleLinksDisplacesOnlyItself) {
   const std::size_t standing = world().node(flooded).queue_sizes().links;
   const std::uint64_t opened = world().node(flooded).counters().links_opened;
   for (std::uint16_t i = 1; i <= 1000; ++i) {
-    const core::LinkNews news{core::LinkId{UINT64_MAX - i}, core::LinkNews::What::accepted,
-                              world().address(draw_host())};
+    const gossip::LinkNews news{gossip::LinkId{UINT64_MAX - i}, gossip::LinkNews::What::accepted,
+                                world().address(draw_host())};
     world().give(flooded,
                  [news](const Turn& turn) { turn.light->on_link(news, turn.now, turn.effects); });
   }
-  EXPECT_LE(most_links(), core::Links::accepted_max + standing);
+  EXPECT_LE(most_links(), gossip::Links::accepted_max + standing);
   EXPECT_GE(world().node(flooded).counters().links_refused, 900U);
 
   world().run_for(7s);
@@ -231,7 +231,7 @@ INSTANTIATE_TEST_SUITE_P(Seeds, Transports, testing::ValuesIn(seeds(12)), seed_n
 TEST(ManyLinks, TenThousandMembersHaveAtMostFortyEach) {
   World world({});
   for (int i = 0; i < 10'000; ++i) {
-    core::Config config;
+    gossip::Config config;
     config.name = "gke-prod-pool-" + std::to_string(i);
     config.transport = Transport::tcp;
     world.add_host(config);

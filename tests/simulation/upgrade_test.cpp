@@ -18,17 +18,17 @@ class Upgrade : public SimulationTest {
  protected:
   /// Seven members of the version before.
   void make_old(double loss = 0) {
-    core::Config config;
+    gossip::Config config;
     config.protocol = version_before;
     config.protocol_untold = version_before;
     make_joined({.size = 7, .world = {.link = {.loss = loss}}, .config = config});
   }
   /// Stops the host's member as an operator would, and starts it with the other version.
   void replace(HostId host, std::uint8_t version) {
-    const core::CommandId leave = world().command(host, core::LeaveCommand{});
+    const gossip::CommandId leave = world().command(host, gossip::LeaveCommand{});
     ASSERT_TRUE(world().run_until([&] { return world().outcome(leave) != nullptr; }, 10s));
     world().crash(host);
-    core::Config config = world().config(host);
+    gossip::Config config = world().config(host);
     config.protocol = version;
     config.tags.erase(std::string(wire::version_tag));
     if (version > version_before) config.tags[std::string(wire::version_tag)] = "1-2 0.2.0";
@@ -39,9 +39,10 @@ class Upgrade : public SimulationTest {
   void upgrade(HostId host) { replace(host, wire::protocol_latest); }
 
   void change_settings(HostId host, Duration probe_interval) {
-    world().command(host, core::ChangeSettingsCommand{.change = {.probe_interval = probe_interval},
-                                                      .scope = core::SettingsScope::cluster,
-                                                      .expected_number = std::nullopt});
+    world().command(host,
+                    gossip::ChangeSettingsCommand{.change = {.probe_interval = probe_interval},
+                                                  .scope = gossip::SettingsScope::cluster,
+                                                  .expected_number = std::nullopt});
     world().run_for(2s);
     for (const HostId other : world().hosts()) {
       EXPECT_EQ(world().node(other).config().probe_interval, probe_interval) << world().name(other);
@@ -50,13 +51,13 @@ class Upgrade : public SimulationTest {
   void set_text(HostId host, const std::string& text) {
     wire::Tags tags = world().config(host).tags;
     tags["text"] = text;
-    world().command(host, core::SetTagsCommand{tags});
+    world().command(host, gossip::SetTagsCommand{tags});
     world().run_for(2s);
   }
   /// What of that tag one member knows of another.
   [[nodiscard]] std::string text_of(HostId host, HostId observer) {
-    const core::MemberTable& table = world().node(observer).members();
-    const auto text = core::tag_of(table, *table.find(world().name(host)), "text");
+    const gossip::MemberTable& table = world().node(observer).members();
+    const auto text = gossip::tag_of(table, *table.find(world().name(host)), "text");
     return std::string(text.value_or(""));
   }
   /// Nobody was told what it cannot read.
@@ -90,7 +91,7 @@ TEST_P(Upgrade, OnAGoodNetworkMakesNobodyASuspect) {
   for (std::uint32_t i = 0; i < 7; ++i) upgrade(HostId{i});
   world().run_for(10s);
 
-  EXPECT_EQ(verdicts().count(core::EventKind::member_suspect), 0U);
+  EXPECT_EQ(verdicts().count(gossip::EventKind::member_suspect), 0U);
 }
 
 TEST_P(Upgrade, HalfOfTheWayIsAPlaceToStay) {

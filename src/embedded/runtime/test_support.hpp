@@ -184,23 +184,23 @@ inline wire::StreamMessage message_in(Bytes frame) {
 /// Writes down, a line each, what the streams report.
 class RecordingHost final : public StreamHost {
  public:
-  void on_exchange_reply(core::ExchangeId id, Bytes frame) override {
+  void on_exchange_reply(gossip::ExchangeId id, Bytes frame) override {
     add("exchange " + number(id) + " reply of " + std::to_string(frame.size()));
     frames.emplace_back(frame.begin(), frame.end());
   }
-  void on_exchange_failed(core::ExchangeId id, core::ExchangeError error) override {
+  void on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error) override {
     add("exchange " + number(id) + " failed: " + std::string(to_text(error)));
   }
-  void on_watch_opened(core::WatchId id, Bytes) override { add("watch " + number(id) + " open"); }
-  void on_watch_closed(core::WatchId id, core::CloseReason reason) override {
+  void on_watch_opened(gossip::WatchId id, Bytes) override { add("watch " + number(id) + " open"); }
+  void on_watch_closed(gossip::WatchId id, gossip::CloseReason reason) override {
     add("watch " + number(id) + " closed: " + reason_text(reason));
   }
-  void on_request(core::StreamId id, const Address&, Bytes frame) override {
+  void on_request(gossip::StreamId id, const Address&, Bytes frame) override {
     add("stream " + number(id) + " asks");
     frames.emplace_back(frame.begin(), frame.end());
     if (when_asked) when_asked(id);
   }
-  void on_stream_closed(core::StreamId id, core::CloseReason reason) override {
+  void on_stream_closed(gossip::StreamId id, gossip::CloseReason reason) override {
     add("stream " + number(id) + " closed: " + reason_text(reason));
   }
   void on_stream_refused(wire::RefusalCode code) override {
@@ -225,7 +225,7 @@ class RecordingHost final : public StreamHost {
   std::string lines;
   std::vector<ByteVector> frames;
   int shortages = 0;
-  std::function<void(core::StreamId)> when_asked;
+  std::function<void(gossip::StreamId)> when_asked;
   std::function<std::expected<Address, wire::RefusalCode>(const wire::Envelope&, std::string)>
       admits;
   std::function<void(AgreementStream)> when_agreed;
@@ -237,17 +237,17 @@ class RecordingHost final : public StreamHost {
   static std::string number(Id id) {
     return std::to_string(static_cast<std::uint64_t>(id));
   }
-  static std::string reason_text(core::CloseReason reason) {
+  static std::string reason_text(gossip::CloseReason reason) {
     switch (reason) {
-      case core::CloseReason::end_of_stream:
+      case gossip::CloseReason::end_of_stream:
         return "end";
-      case core::CloseReason::reset:
+      case gossip::CloseReason::reset:
         return "reset";
-      case core::CloseReason::refused:
+      case gossip::CloseReason::refused:
         return "refused";
-      case core::CloseReason::timeout:
+      case gossip::CloseReason::timeout:
         return "timeout";
-      case core::CloseReason::other:
+      case gossip::CloseReason::other:
         return "other";
     }
     return "?";

@@ -100,11 +100,11 @@ Outcome<double> read_loss(const std::string& text) {
 
 /// The times one by one, then what they must be to one another.
 std::optional<Failure> read_times(const PlanOptions& options, PlanQuestion& question) {
-  core::Config& config = question.config;
+  gossip::Config& config = question.config;
   const auto rtt =
       read_time_flag({"rtt", options.rtt, 1ms, PlanQuestion::rtt_min, PlanQuestion::rtt_max});
   const auto pause = read_time_flag({"pause", options.pause, 1s, 100ms, 1h});
-  const bool is_auto = options.probe_interval == "auto" && config.profile != core::Profile::swim;
+  const bool is_auto = options.probe_interval == "auto" && config.profile != gossip::Profile::swim;
   const auto interval =
       is_auto ? Outcome<Duration>(std::chrono::round<std::chrono::milliseconds>(
                     lab::mean_auto_interval(question.loss)))
@@ -137,7 +137,7 @@ Outcome<PlanQuestion> question_of(const PlanOptions& options) {
   const auto loss = read_loss(options.loss);
   if (!loss) return std::unexpected(loss.error());
   question.loss = *loss;
-  if (options.profile == "swim") question.config.profile = core::Profile::swim;
+  if (options.profile == "swim") question.config.profile = gossip::Profile::swim;
   question.config.indirect_probes = static_cast<std::size_t>(options.indirect_probes);
   if (auto failure = read_times(options, question)) return std::unexpected(*std::move(failure));
   return question;

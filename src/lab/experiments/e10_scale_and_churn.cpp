@@ -60,7 +60,7 @@ class Meter {
   explicit Meter(Stage& stage) : stage_(stage) {}
   /// A member that ends takes its counts with it: they are kept here.
   void keep(HostId host) {
-    const core::Counters& counters = stage_.world().node(host).counters();
+    const gossip::Counters& counters = stage_.world().node(host).counters();
     lost_.datagrams += counters.datagrams_sent;
     lost_.bytes += counters.bytes_sent;
   }
@@ -201,7 +201,7 @@ class Updates {
     std::string text(tag_bytes / 4, static_cast<char>('a' + updates_++ % 26));
     stage_.world().command(
         stage_.draw_hosts(1).front(),
-        core::SetTagsCommand{{{"a", text}, {"b", text}, {"c", text}, {"d", text}}});
+        gossip::SetTagsCommand{{{"a", text}, {"b", text}, {"c", text}, {"d", text}}});
   }
 
   Stage& stage_;

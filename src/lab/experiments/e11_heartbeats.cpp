@@ -21,15 +21,15 @@ constexpr const char* all_p99 = "everybody knows, p99";
 constexpr double mistakes = 1e-6;
 
 std::vector<Variant> variants() {
-  using core::DetectorKind;
-  core::Config gossip;
+  using gossip::DetectorKind;
+  gossip::Config gossip;
   gossip.detector = DetectorKind::gossip;
-  core::Config slow = gossip;
+  gossip::Config slow = gossip;
   slow.gossip_interval = 1s;
-  core::Config unsuspicious = gossip;
+  gossip::Config unsuspicious = gossip;
   unsuspicious.suspicion = false;
-  core::Config pingack;
-  core::Config hasty = pingack;
+  gossip::Config pingack;
+  gossip::Config hasty = pingack;
   hasty.suspicion = false;
   return {{"gossip", gossip},
           {"gossip, every second", slow},
@@ -40,9 +40,10 @@ std::vector<Variant> variants() {
 
 /// The published service has no suspicion, and so tolerates no pause: where there is one, it is
 /// added.
-Anchor beats_van_renesse(const VanRenesse& service, const core::Config& config) {
+Anchor beats_van_renesse(const VanRenesse& service, const gossip::Config& config) {
   const bool waits = config.suspicion;
-  const Duration time = fail_time(service) + (waits ? core::suspicion_time_auto : Duration::zero());
+  const Duration time =
+      fail_time(service) + (waits ? gossip::suspicion_time_auto : Duration::zero());
   return {.value = to_seconds(time),
           .rule = Rule::at_most,
           .source = std::string("van Renesse 1998 with the same bytes a second, 1e-6") +
@@ -58,7 +59,7 @@ void add_rows(const Rows& rows, const Variant& variant, const SilentLossFindings
   rows.add("datagrams of a member", "1/s", found.datagrams);
   rows.add(first_median, "s", first.p50);
   rows.add(all_median, "s", all.p50);
-  if (variant.config.detector == core::DetectorKind::gossip) {
+  if (variant.config.detector == gossip::DetectorKind::gossip) {
     rows.add("van Renesse's fail time, same bytes", "s", to_seconds(fail_time(service)));
     rows.add(all_p99, "s", all.p99, beats_van_renesse(service, variant.config));
   } else {

@@ -16,12 +16,12 @@ constexpr Duration watch = 10min;
 
 struct Setting {
   std::string name;
-  core::DetectorKind detector{};
+  gossip::DetectorKind detector{};
   bool suspicion = true;
 };
 
 std::vector<Setting> four_settings() {
-  using core::DetectorKind;
+  using gossip::DetectorKind;
   return {{"pingack, suspicion on", DetectorKind::pingack, true},
           {"pingack, suspicion off", DetectorKind::pingack, false},
           {"gossip, suspicion on", DetectorKind::gossip, true},
@@ -30,7 +30,7 @@ std::vector<Setting> four_settings() {
 
 SilentLossFindings measure(const Study& study, const Setting& setting, int percent,
                            std::size_t members) {
-  core::Config config;
+  gossip::Config config;
   config.detector = setting.detector;
   config.suspicion = setting.suspicion;
   config.drop_rate = static_cast<double>(percent) / 100;

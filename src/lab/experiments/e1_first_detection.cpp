@@ -26,17 +26,17 @@ constexpr std::size_t silent_share = 100;
 constexpr std::size_t spent_share = 16;
 
 std::vector<Variant> variants() {
-  core::Config random = swim_config();
+  gossip::Config random = swim_config();
   random.swim.buddy = true;          // so that a member that is heard again is cleared at once
   random.swim.gossip_ticks = false;  // who is told of a suspicion does not matter here
-  core::Config robin = random;
-  robin.swim.targets = core::SwimTuning::Targets::round_robin;
-  core::Config rounds = random;
-  rounds.swim.phases = core::SwimTuning::Phases::aligned;
+  gossip::Config robin = random;
+  robin.swim.targets = gossip::SwimTuning::Targets::round_robin;
+  gossip::Config rounds = random;
+  rounds.swim.phases = gossip::SwimTuning::Phases::aligned;
   return {{"swim, random targets", random},
           {"swim, round robin", robin},
           {"swim, synchronous rounds", rounds},
-          {"rollcall", core::Config{}}};
+          {"rollcall", gossip::Config{}}};
 }
 
 struct Times {
@@ -107,7 +107,7 @@ class SilentMembers {
   std::map<HostId, Silence> silent_;
 };
 
-Times measure(const core::Config& config, std::size_t members, std::size_t samples,
+Times measure(const gossip::Config& config, std::size_t members, std::size_t samples,
               std::uint64_t seed) {
   Times times;
   const std::size_t at_once = std::max<std::size_t>(1, members / silent_share);
@@ -129,8 +129,8 @@ Times measure(const core::Config& config, std::size_t members, std::size_t sampl
 
 /// How long one member leaves another unprobed, in periods: every pair's longest wait.
 Summary measure_gaps(std::size_t members, std::uint64_t seed) {
-  core::Config config = swim_config();
-  config.swim.targets = core::SwimTuning::Targets::round_robin;
+  gossip::Config config = swim_config();
+  config.swim.targets = gossip::SwimTuning::Targets::round_robin;
   Stage stage({.members = members, .config = config, .seed = seed});
   std::map<std::pair<HostId, HostId>, Instant> last;
   std::vector<double> gaps;
@@ -155,7 +155,7 @@ std::vector<double> in_rounds(const std::vector<double>& periods) {
 
 void add_swim_rows(const Rows& rows, const Variant& variant, const Times& times) {
   const Summary probed = summarize(times.probed);
-  if (variant.config.swim.phases == core::SwimTuning::Phases::aligned) {
+  if (variant.config.swim.phases == gossip::SwimTuning::Phases::aligned) {
     // SWIM, section 3.1: e/(e-1), for many members in synchronous rounds.
     rows.add("rounds until the first probe, mean", "periods",
              summarize(in_rounds(times.probed)).mean,

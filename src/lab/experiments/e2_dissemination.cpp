@@ -35,21 +35,21 @@ sim::LinkOptions link_with(double loss) {
   return {.delay_min = link_delay, .delay_max = link_delay, .loss = loss};
 }
 
-core::Config push_config() {
-  core::Config config = swim_config();
+gossip::Config push_config() {
+  gossip::Config config = swim_config();
   config.probe_interval = no_probes;
   return config;
 }
 
-core::Config piggyback_config() {
-  core::Config config = swim_config();
+gossip::Config piggyback_config() {
+  gossip::Config config = swim_config();
   // One rumour alone: a lost ping brings neither more datagrams to ride on nor a suspicion that
   // competes for the room in them.
   config.probe_interval = piggyback_period;
   config.indirect_probes = 0;
   config.swim.stream_probe = true;
   config.swim.gossip_ticks = false;
-  config.swim.growth = core::SwimTuning::Growth::rounds;
+  config.swim.growth = gossip::SwimTuning::Growth::rounds;
   return config;
 }
 
@@ -64,7 +64,7 @@ class Rumours {
  public:
   explicit Rumours(Stage& stage) : stage_(stage) {
     stage.world().observe([this](const sim::Observation& observation) {
-      const bool is_it = observation.event.kind == core::EventKind::member_update &&
+      const bool is_it = observation.event.kind == gossip::EventKind::member_update &&
                          observation.event.name == subject_ &&
                          observation.observer.host != subject_host_;
       if (!is_it) return;
@@ -85,7 +85,7 @@ class Rumours {
     told_ = copies_ = 0;
     const Instant since = world.now();
     tags_ = {{"rumour", std::to_string(++number_)}};
-    world.command(subject_host_, core::SetTagsCommand{tags_});
+    world.command(subject_host_, gossip::SetTagsCommand{tags_});
     static_cast<void>(world.run_until([&] { return told_ >= others; }, patience, 1ms));
     spread.missing.push_back(static_cast<double>(count_missing()) / static_cast<double>(others));
     if (told_ >= others) spread.last.push_back(to_seconds(last_ - since));
@@ -99,7 +99,7 @@ class Rumours {
   [[nodiscard]] std::size_t count_missing() const {
     const auto wanted = wire::encode_tags(tags_);
     const auto lacks = [&](HostId host) {
-      const core::MemberTable& members = stage_.world().node(host).members();
+      const gossip::MemberTable& members = stage_.world().node(host).members();
       const auto slot = members.find(subject_);
       return !slot || members.at(*slot).tags != *wanted;
     };
@@ -175,7 +175,7 @@ std::size_t rumours_at(std::size_t members, double loss, std::size_t repetitions
 }
 
 /// A time is that of the rumours that reached everybody; how many did not is said besides.
-Spread spread(Study& study, const Rows& rows, const core::Config& config, double loss,
+Spread spread(Study& study, const Rows& rows, const gossip::Config& config, double loss,
               const Times& times = {}) {
   study.next(rows.configuration, rows.members);
   Spread result = measure(
@@ -227,7 +227,7 @@ void piggyback(Study& study, std::size_t members, Plot& plot) {
 void own(Study& study, std::size_t members, Plot& plot) {
   for (const int loss : {0, 10, 30}) {
     const Rows rows{study.findings, with_loss("rollcall", loss), members};
-    const Spread result = spread(study, rows, core::Config{}, loss / 100.0);
+    const Spread result = spread(study, rows, gossip::Config{}, loss / 100.0);
     const Summary last = summarize(result.last);
     std::optional<Anchor> goal;
     if (loss == 0 && members <= 1000) goal = at_most(10);
@@ -251,7 +251,7 @@ void residue(Study& study) {
   Series measured{.name = "swim, push"};
   Series expected{.name = "s = e^(-c(1-s))", .mark = Mark::reference};
   for (const Residue& one : residues) {
-    core::Config config = push_config();
+    gossip::Config config = push_config();
     config.swim.update_sends = one.cap;
     const std::string name = "swim, each member tells " + std::to_string(one.cap) + " others";
     study.next(name);

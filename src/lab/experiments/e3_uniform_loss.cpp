@@ -51,7 +51,7 @@ struct Rates {
   double bytes = 0;          // a member and second
 };
 
-Rates measure(const core::Config& config, std::size_t members, double loss, std::size_t periods,
+Rates measure(const gossip::Config& config, std::size_t members, double loss, std::size_t periods,
               std::uint64_t seed) {
   Stage stage({.members = members, .config = config, .seed = seed, .link = {.loss = loss}});
   // NOLINTNEXTLINE(misc-const-correctness): it notes what it is told
@@ -72,11 +72,11 @@ Rates measure(const core::Config& config, std::size_t members, double loss, std:
 /// as in the prototype, and not, as in rollcall, back as a new life.
 class JoinRun {
  public:
-  JoinRun(core::Config config, std::uint64_t seed)
+  JoinRun(gossip::Config config, std::uint64_t seed)
       : config_(std::move(config)),
         world_({.seed = seed, .link = {.loss = 0.10}}) {
     world_.observe([this](const sim::Observation& observation) {
-      if (observation.event.kind == core::EventKind::member_failed) {
+      if (observation.event.kind == gossip::EventKind::member_failed) {
         if (const auto host = world_.host_of(observation.event.life.id)) failed_.insert(*host);
       }
     });
@@ -108,28 +108,28 @@ class JoinRun {
     }
   }
 
-  core::Config config_;
+  gossip::Config config_;
   sim::World world_;
   std::set<HostId> failed_;
   std::set<HostId> removed_;
 };
 
-core::Config join_config(bool suspicion) {
-  core::Config config = swim_config();
+gossip::Config join_config(bool suspicion) {
+  gossip::Config config = swim_config();
   config.probe_interval = join_period;
   config.probe_timeout = join_period / 4;
   config.indirect_probes = 1;
   config.suspicion = suspicion;
-  config.swim.growth = core::SwimTuning::Growth::rounds;
+  config.swim.growth = gossip::SwimTuning::Growth::rounds;
   config.swim.suspicion_multiplier = 3;
-  config.swim.targets = core::SwimTuning::Targets::round_robin;
+  config.swim.targets = gossip::SwimTuning::Targets::round_robin;
   config.swim.gossip_ticks = false;
   return config;
 }
 
 struct JoinVariant {
   const char* name;
-  core::Config config;
+  gossip::Config config;
   bool is_final;
   std::optional<Anchor> anchor;
 };
@@ -138,7 +138,7 @@ void published_loss(Study& study, std::size_t members, const Setting& setting, P
   const std::string helpers = "k " + std::to_string(setting.helpers);
   const std::string name = "swim, " + helpers + ", loss " + percent(setting.loss);
   study.next(name);
-  core::Config config = swim_config();
+  gossip::Config config = swim_config();
   config.indirect_probes = setting.helpers;
   config.swim.buddy = true;  // so that a suspect is cleared and the cluster stays whole
   const Rates rates = measure(config, members, setting.loss,
@@ -188,7 +188,7 @@ void joins(Study& study) {
   const std::vector<JoinVariant> all = {
       {"swim, suspicion", join_config(true), true, beside(12, source)},
       {"swim, no suspicion", join_config(false), true, beside(4, source)},
-      {"rollcall", core::Config{}, false, at_least(joiners)}};
+      {"rollcall", gossip::Config{}, false, at_least(joiners)}};
   Plot plot{.id = "joins",
             .title = "17 members join one after another, 10 % loss",
             .caption = "Median of the runs, with the 10th to 90th percentile.",

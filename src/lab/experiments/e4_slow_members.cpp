@@ -57,7 +57,7 @@ struct Figures {
 
 struct Variant {
   const char* name;
-  core::Config config;
+  gossip::Config config;
   Slowness slowness;
   /// The variant that its counts are shares of; itself for a baseline.
   const char* base;
@@ -67,8 +67,9 @@ struct Variant {
 std::vector<Variant> variants() {
   using enum Slowness;
   const auto config = [](bool probe, bool suspicion, bool buddy, Slowness slowness = blocked) {
-    core::Config made = lifeguard_config({.probe = probe, .suspicion = suspicion, .buddy = buddy});
-    if (slowness == blocked) made.swim.stall = core::SwimTuning::Stall::blocked;
+    gossip::Config made =
+        lifeguard_config({.probe = probe, .suspicion = suspicion, .buddy = buddy});
+    if (slowness == blocked) made.swim.stall = gossip::SwimTuning::Stall::blocked;
     return made;
   };
   const char* const swim = "swim";
@@ -85,8 +86,8 @@ std::vector<Variant> variants() {
       {"LHA-Probe, input held", config(true, false, false, deaf), deaf, swim_deaf,
        Figures{67.72, 32.88, 98.5, 90.0}},
       {"Lifeguard, input held", config(true, true, true, deaf), deaf, swim_deaf, std::nullopt},
-      {"rollcall, input held", core::Config{}, deaf, swim_deaf, std::nullopt},
-      {"rollcall, frozen", core::Config{}, frozen, swim, std::nullopt}};
+      {"rollcall, input held", gossip::Config{}, deaf, swim_deaf, std::nullopt},
+      {"rollcall, frozen", gossip::Config{}, frozen, swim, std::nullopt}};
 }
 
 struct Counts {
@@ -115,7 +116,7 @@ class Watch {
  public:
   Watch(Stage& stage, const Variant& variant, const std::vector<HostId>& slow)
       : stage_(stage),
-        is_swim_(variant.config.profile == core::Profile::swim),
+        is_swim_(variant.config.profile == gossip::Profile::swim),
         slow_(slow.begin(), slow.end()) {
     stage.world().observe([this](const sim::Observation& observation) { on_event(observation); });
   }
@@ -123,7 +124,7 @@ class Watch {
 
  private:
   void on_event(const sim::Observation& observation) {
-    if (observation.event.kind != core::EventKind::member_failed) return;
+    if (observation.event.kind != gossip::EventKind::member_failed) return;
     if (slow_.contains(stage_.host_named(observation.event.name))) return;
     // In the paper's implementation the victim's refutation, which most have heard of by then,
     // overrides a verdict; here nothing does. So of the published rules only those count that
@@ -194,7 +195,7 @@ void judge(const Variant& variant, Anchor& anchor) {
 }
 
 void add_rows(const Rows& rows, const Variant& variant, const Counts& sum, const Counts& base) {
-  const bool is_own = variant.config.profile == core::Profile::rollcall;
+  const bool is_own = variant.config.profile == gossip::Profile::rollcall;
   rows.count("healthy members declared failed, anywhere", "events", sum.false_all);
   rows.count("healthy members declared failed, at healthy ones", "events", sum.false_at_healthy,
              is_own ? std::optional(at_most(0)) : std::nullopt);

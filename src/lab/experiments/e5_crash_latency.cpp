@@ -23,7 +23,7 @@ enum class Fault : std::uint8_t { power, process };
 
 struct Variant {
   std::string name;
-  core::Config config;
+  gossip::Config config;
   Fault fault = Fault::power;
   /// Members, p50 and p99 of "everybody knows", and p50 and p99 of the first verdict; 0: none.
   struct Figure {
@@ -63,8 +63,8 @@ std::vector<Variant> variants() {
       {.name = "memberlist",
        .config = memberlist_config(),
        .figures = {{128, 10.6, 14.3}, {1000, 14.4, 18.7}, {10'000, 18.7, 21.4}}},
-      {.name = "rollcall", .config = core::Config{}},
-      {.name = "rollcall, process crash", .config = core::Config{}, .fault = Fault::process},
+      {.name = "rollcall", .config = gossip::Config{}},
+      {.name = "rollcall, process crash", .config = gossip::Config{}, .fault = Fault::process},
   };
 }
 
@@ -117,7 +117,7 @@ void add_rows(const Rows& rows, const Variant& variant, const LossTimes& times) 
   if (times.all.empty()) return;  // no time can be told
   const auto figure = std::ranges::find(variant.figures, rows.members, &Variant::Figure::members);
   const Variant::Figure known = figure != variant.figures.end() ? *figure : Variant::Figure{};
-  if (variant.config.profile == core::Profile::swim) {
+  if (variant.config.profile == gossip::Profile::swim) {
     rows.add("first verdict, median", "s", first.p50, model(known.first_p50, 0.10));
     rows.add("first verdict, p99", "s", first.p99, model(known.first_p99, 0.15));
     rows.add("everybody knows, median", "s", all.p50, model(known.all_p50, 0.10));

@@ -33,7 +33,7 @@ struct Storm {
 std::vector<double> sizes_now(const sim::World& world) {
   std::vector<double> sizes;
   for (const HostId host : world.hosts()) {
-    if (!world.is_running(host) || world.node(host).phase() != core::Phase::joined) continue;
+    if (!world.is_running(host) || world.node(host).phase() != gossip::Phase::joined) continue;
     sizes.push_back(static_cast<double>(world.node(host).members().live_count()));
   }
   return sizes;
@@ -45,7 +45,7 @@ bool all_list(const sim::World& world, std::size_t members) {
   });
 }
 
-Storm measure(const core::Config& config, std::size_t members, std::uint64_t seed) {
+Storm measure(const gossip::Config& config, std::size_t members, std::uint64_t seed) {
   sim::World world({.seed = seed});
   for (std::size_t i = 0; i < members; ++i) add_member(world, config);
   world.start(HostId{0});
@@ -104,7 +104,7 @@ void run(Study& study) {
   Findings& findings = study.findings;
   const std::vector<std::size_t>& sizes = study.sizes;
   const std::vector<Variant> variants = {{"memberlist", memberlist_config()},
-                                         {"rollcall", core::Config{}}};
+                                         {"rollcall", gossip::Config{}}};
   study.steps = sizes.size() * variants.size() * study.repetitions;
   Plot plot{.id = "sizes",
             .title = "What members believe the size to be, " + std::to_string(sizes.back()) +

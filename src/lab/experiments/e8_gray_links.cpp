@@ -52,8 +52,8 @@ class Audience {
  private:
   void on_event(const sim::Observation& seen) {
     if (faulty_.contains(seen.observer.host)) return;
-    const bool is_failure = seen.event.kind == core::EventKind::member_failed;
-    if (!is_failure && seen.event.kind != core::EventKind::member_join) return;
+    const bool is_failure = seen.event.kind == gossip::EventKind::member_failed;
+    if (!is_failure && seen.event.kind != gossip::EventKind::member_join) return;
     const HostId subject = stage_.host_named(seen.event.name);
     const bool is_faulty = faulty_.contains(subject);
     if (is_failure) {
@@ -246,7 +246,7 @@ void run(Study& study) {
   Plot lossy_out = plot_of("output-lost", "One in a hundred loses 80 % of its output");
   Plot lossy_in = plot_of("input-lost", "One in a hundred loses 80 % of its input");
   for (const Variant& variant :
-       {Variant{"memberlist", memberlist_config()}, Variant{"rollcall", core::Config{}}}) {
+       {Variant{"memberlist", memberlist_config()}, Variant{"rollcall", gossip::Config{}}}) {
     for (const std::size_t members : study.sizes) {
       Trial(study, variant, members, "input lost 20 s of 40").flip_flop(flip_flop);
       Trial(study, variant, members, "80 % of output lost").lossy({.out = 0.8}, lossy_out);

@@ -7,11 +7,11 @@ namespace rollcall::lab {
 using namespace std::chrono_literals;
 namespace {
 
-using core::SwimTuning;
+using gossip::SwimTuning;
 
-core::Config published_config() {
-  core::Config config;
-  config.profile = core::Profile::swim;
+gossip::Config published_config() {
+  gossip::Config config;
+  config.profile = gossip::Profile::swim;
   config.swim.compares_digests = false;
   config.anti_entropy_interval = 24h;
   return config;
@@ -19,8 +19,8 @@ core::Config published_config() {
 
 }  // namespace
 
-core::Config swim_config() {
-  core::Config config = published_config();
+gossip::Config swim_config() {
+  gossip::Config config = published_config();
   config.swim.targets = SwimTuning::Targets::random;
   config.swim.health_probe = SwimTuning::HealthProbe::off;
   config.swim.confirmations = 0;
@@ -29,8 +29,8 @@ core::Config swim_config() {
   return config;
 }
 
-core::Config lifeguard_config(const LifeguardParts& parts, double alpha) {
-  core::Config config = published_config();
+gossip::Config lifeguard_config(const LifeguardParts& parts, double alpha) {
+  gossip::Config config = published_config();
   config.swim.suspicion_multiplier = alpha;
   config.swim.suspicion_max_multiplier = 6;
   config.swim.health_probe =
@@ -40,8 +40,8 @@ core::Config lifeguard_config(const LifeguardParts& parts, double alpha) {
   return config;
 }
 
-core::Config memberlist_config() {
-  core::Config config = published_config();
+gossip::Config memberlist_config() {
+  gossip::Config config = published_config();
   config.anti_entropy_interval = 30s;  // its push/pull
   return config;
 }

@@ -13,7 +13,7 @@ namespace rollcall::lab {
 /// A cluster that is watched at rest, and then loses members in silence, one after another.
 struct SilentLossPlan {
   std::size_t members = 20;
-  core::Config config{};
+  gossip::Config config{};
   std::uint64_t seed = 1;
   /// Between the start and the watch, for what has to be measured before it is of use.
   Duration settling = 15s;

@@ -12,7 +12,7 @@ namespace rollcall::lab {
 
 using sim::HostId;
 
-HostId add_member(sim::World& world, core::Config config) {
+HostId add_member(sim::World& world, gossip::Config config) {
   config.name = sample::host_name(world.host_count());
   return world.add_host(std::move(config));
 }
@@ -43,7 +43,7 @@ Totals Stage::totals() const {
   Totals totals;
   for (const HostId host : world_.hosts()) {
     if (!world_.is_running(host)) continue;
-    const core::Counters& counters = world_.node(host).counters();
+    const gossip::Counters& counters = world_.node(host).counters();
     totals.datagrams += counters.datagrams_sent;
     totals.bytes += counters.bytes_sent;
     totals.probes += counters.probes;
@@ -57,9 +57,9 @@ EndWatch::EndWatch(sim::World& world) {
 }
 
 void EndWatch::on_event(const sim::Observation& observation) {
-  const core::EventKind kind = observation.event.kind;
-  const bool is_end = kind == core::EventKind::member_failed;
-  if (!is_end && kind != core::EventKind::member_suspect) return;
+  const gossip::EventKind kind = observation.event.kind;
+  const bool is_end = kind == gossip::EventKind::member_failed;
+  if (!is_end && kind != gossip::EventKind::member_suspect) return;
   const auto found = ends_.find(observation.event.life.id);
   if (found == ends_.end()) return;
   End& end = found->second;
@@ -90,10 +90,10 @@ void EndWatch::await(sim::World& world, const std::vector<LifeId>& lives, Durati
 
 MistakeWatch::MistakeWatch(sim::World& world, Lives lives) {
   world.observe([this, &world, lives](const sim::Observation& observation) {
-    const core::Publish& event = observation.event;
+    const gossip::Publish& event = observation.event;
     if (lives == Lives::running && !world.host_of(event.life.id)) return;
-    if (event.kind == core::EventKind::member_failed) failed_.insert(event.life.id);
-    if (event.kind == core::EventKind::member_suspect) {
+    if (event.kind == gossip::EventKind::member_failed) failed_.insert(event.life.id);
+    if (event.kind == gossip::EventKind::member_suspect) {
       suspected_.emplace(event.life.id, event.incarnation);
     }
   });

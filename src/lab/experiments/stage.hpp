@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 
 struct StageOptions {
   std::size_t members = 3;
-  core::Config config{};
+  gossip::Config config{};
   std::uint64_t seed = 1;
   sim::LinkOptions link{};
 };
@@ -35,7 +35,7 @@ struct Totals {
 };
 
 /// One more host, named by its number and not started.
-sim::HostId add_member(sim::World& world, core::Config config);
+sim::HostId add_member(sim::World& world, gossip::Config config);
 
 /// A formed cluster in a world of its own, for one configuration of an experiment.
 ///

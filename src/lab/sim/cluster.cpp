@@ -13,7 +13,7 @@ namespace rollcall::sim {
 namespace {
 
 /// A large cluster has labels on some members only: each copy of them takes memory at every member.
-void make_real(core::Config& config, std::size_t number, std::uint64_t seed) {
+void make_real(gossip::Config& config, std::size_t number, std::uint64_t seed) {
   constexpr std::size_t at_the_limit = 6;
   constexpr std::size_t labelled_max = 10;
   config.name = number == at_the_limit ? sample::host_name_of_size(number, wire::name_bytes_max)
@@ -40,7 +40,7 @@ Cluster::Cluster(const ClusterOptions& options)
 }
 
 HostId Cluster::add(std::string name) {
-  core::Config config = options_.config;
+  gossip::Config config = options_.config;
   const std::size_t number = world_.host_count();
   config.name = "n" + std::to_string(number);
   if (options_.hosts == Hosts::real) make_real(config, number, options_.world.seed);

@@ -26,7 +26,7 @@ struct ClusterOptions {
   std::size_t size = 5;
   WorldOptions world{};
   /// What every member's config has in common; name and address are filled in.
-  core::Config config{};
+  gossip::Config config{};
   /// Between two starts; zero starts all at once.
   Duration start_gap = 10ms;
   /// How long after its trouble a member may still be blamed for it.

@@ -49,32 +49,32 @@ std::string_view status_text(wire::JoinStatus status) {
   return "?";
 }
 
-std::string_view result_text(core::CommandResult result) {
+std::string_view result_text(gossip::CommandResult result) {
   switch (result) {
-    case core::CommandResult::done:
+    case gossip::CommandResult::done:
       return "done";
-    case core::CommandResult::join_failed:
+    case gossip::CommandResult::join_failed:
       return "join-failed";
-    case core::CommandResult::name_in_use:
+    case gossip::CommandResult::name_in_use:
       return "name-in-use";
-    case core::CommandResult::cancelled:
+    case gossip::CommandResult::cancelled:
       return "cancelled";
-    case core::CommandResult::unknown_member:
+    case gossip::CommandResult::unknown_member:
       return "unknown-member";
-    case core::CommandResult::not_allowed:
+    case gossip::CommandResult::not_allowed:
       return "not-allowed";
-    case core::CommandResult::invalid:
+    case gossip::CommandResult::invalid:
       return "invalid";
-    case core::CommandResult::version_mismatch:
+    case gossip::CommandResult::version_mismatch:
       return "version-mismatch";
   }
   return "?";
 }
 
-std::string done_text(const core::CommandDone& done) {
+std::string done_text(const gossip::CommandDone& done) {
   std::string text = "command " + number(static_cast<std::uint64_t>(done.id)) + " " +
                      std::string(result_text(done.result));
-  for (const core::JoinAttempt& attempt : done.attempts) {
+  for (const gossip::JoinAttempt& attempt : done.attempts) {
     text += "; " + attempt.seed + ": " + attempt.outcome;
   }
   return text;
@@ -221,12 +221,12 @@ std::string frame_text(Bytes frame, const Names& names) {
   return stream_message_text(*message, names);
 }
 
-std::string event_text(const core::Publish& event) {
-  std::string text = "event " + std::string(core::to_text(event.kind)) + " " + event.name + "/" +
+std::string event_text(const gossip::Publish& event) {
+  std::string text = "event " + std::string(gossip::to_text(event.kind)) + " " + event.name + "/" +
                      number(event.life.boot) + " i" + number(event.incarnation);
   if (!event.by.empty()) text += " by " + event.by;
   if (!event.message.empty()) text += ": " + event.message;
-  for (const core::Publish::SettingsNews& news : event.settings) {
+  for (const gossip::Publish::SettingsNews& news : event.settings) {
     text += ": settings " + number(news.from.version.number) + " to " +
             number(news.to.version.number) + (news.to.is_local ? " here alone" : "");
     for (const SettingDifference& one : schema::differences(news.from.settings, news.to.settings)) {
@@ -244,61 +244,61 @@ std::string moment_text(Instant instant) {
   return std::to_string(micros / micros_per_second) + "." + fraction.substr(1);
 }
 
-std::string effect_text(const core::Effect& effect, const core::Effects& effects,
+std::string effect_text(const gossip::Effect& effect, const gossip::Effects& effects,
                         std::string_view self, std::uint32_t cluster, const Names& names) {
   const std::string arrow = std::string(self) + " -> ";
-  const auto frame = [&](core::Slice slice) { return frame_text(effects.bytes(slice), names); };
+  const auto frame = [&](gossip::Slice slice) { return frame_text(effects.bytes(slice), names); };
   const auto tagged = [](char kind, auto id) {
     return std::string(1, kind) + number(static_cast<std::uint64_t>(id));
   };
   return std::visit(
-      Match{[&](const core::SendDatagram& send) {
+      Match{[&](const gossip::SendDatagram& send) {
               return arrow + names.text(send.to) +
-                     (send.link == core::LinkId::none ? "  " : " by link  ") +
+                     (send.link == gossip::LinkId::none ? "  " : " by link  ") +
                      datagram_text(effects.bytes(send.payload), cluster, names);
             },
-            [&](const core::CastDatagram& cast) {
+            [&](const gossip::CastDatagram& cast) {
               return arrow + "the LAN  " +
                      datagram_text(effects.bytes(cast.payload), cluster, names);
             },
-            [&](const core::StartExchange& start) {
+            [&](const gossip::StartExchange& start) {
               return arrow + names.text(start.to) + "  exchange " + tagged('X', start.id) + " " +
                      frame(start.frame) + ", within " + duration_text(start.timeout);
             },
-            [&](const core::ContinueExchange& more) {
+            [&](const gossip::ContinueExchange& more) {
               return "exchange " + tagged('X', more.id) + " " + frame(more.frame) + ", within " +
                      duration_text(more.timeout);
             },
-            [&](const core::EndExchange& end) { return "end exchange " + tagged('X', end.id); },
-            [&](const core::Reply& reply) {
+            [&](const gossip::EndExchange& end) { return "end exchange " + tagged('X', end.id); },
+            [&](const gossip::Reply& reply) {
               return "reply " + tagged('S', reply.id) + " " + frame(reply.frame) +
-                     (reply.then == core::AfterReply::close ? ", then close" : "");
+                     (reply.then == gossip::AfterReply::close ? ", then close" : "");
             },
-            [&](const core::OpenWatch& open) {
+            [&](const gossip::OpenWatch& open) {
               return arrow + names.text(open.to) + "  watch " + tagged('W', open.id) + " " +
                      frame(open.frame) + ", within " + duration_text(open.timeout);
             },
-            [&](const core::OpenLink& open) {
+            [&](const gossip::OpenLink& open) {
               return "open link " + tagged('L', open.id) + " to " + names.text(open.to);
             },
-            [&](const core::CloseLink& close) { return "close link " + tagged('L', close.id); },
-            [&](const core::CloseWatch& close) { return "close watch " + tagged('W', close.id); },
-            [&](const core::Resolve& resolve) {
+            [&](const gossip::CloseLink& close) { return "close link " + tagged('L', close.id); },
+            [&](const gossip::CloseWatch& close) { return "close watch " + tagged('W', close.id); },
+            [&](const gossip::Resolve& resolve) {
               return "resolve " + tagged('R', resolve.id) + " " + to_text(resolve.host_port);
             },
-            [&](const core::PersistSettings& kept) {
+            [&](const gossip::PersistSettings& kept) {
               return "keep settings " + number(kept.settings.version.number);
             },
-            [&](const core::ReadHosts&) { return std::string("read hosts"); },
-            [&](const core::PersistBoot& boot) { return "keep boot " + number(boot.boot); },
-            [&](const core::PersistPeers& peers) {
+            [&](const gossip::ReadHosts&) { return std::string("read hosts"); },
+            [&](const gossip::PersistBoot& boot) { return "keep boot " + number(boot.boot); },
+            [&](const gossip::PersistPeers& peers) {
               std::string text = "keep peers";
               for (const Address& peer : peers.peers) text += " " + names.text(peer);
               return text;
             },
-            [&](const core::FactsTold& told) { return "facts told by " + told.name; },
-            [&](const core::Publish& event) { return event_text(event); },
-            [&](const core::CommandDone& done) { return done_text(done); }},
+            [&](const gossip::FactsTold& told) { return "facts told by " + told.name; },
+            [&](const gossip::Publish& event) { return event_text(event); },
+            [&](const gossip::CommandDone& done) { return done_text(done); }},
       effect);
 }
 

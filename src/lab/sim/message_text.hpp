@@ -26,9 +26,9 @@ std::string datagram_text(Bytes datagram, std::uint32_t cluster, const Names& na
 std::string frame_text(Bytes frame, const Names& names);
 
 /// An effect of the member called self; the bytes are those of the effects it is part of.
-std::string effect_text(const core::Effect& effect, const core::Effects& effects,
+std::string effect_text(const gossip::Effect& effect, const gossip::Effects& effects,
                         std::string_view self, std::uint32_t cluster, const Names& names);
-std::string event_text(const core::Publish& event);
+std::string event_text(const gossip::Publish& event);
 
 /// Seconds of virtual time to the microsecond: "12.000345".
 std::string moment_text(Instant instant);

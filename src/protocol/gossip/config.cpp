@@ -11,7 +11,7 @@
 #include "protocol/gossip/detector/suspicion.hpp"
 #include "protocol/gossip/facts/tags.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Collects what is wrong, in the order of the fields.
@@ -112,4 +112,4 @@ std::vector<ConfigProblem> validate(const ClusterSettings& settings, Profile pro
   return problems.take();
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -17,7 +17,7 @@
 #include "rollcall/error.hpp"
 #include "rollcall/options.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 class Lineage;
 
@@ -139,4 +139,4 @@ std::vector<ConfigProblem> validate(const Config& config);
 /// The same for settings that a running member is to take over.
 std::vector<ConfigProblem> validate(const ClusterSettings& settings, Profile profile);
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

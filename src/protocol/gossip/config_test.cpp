@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 Config usable() {
@@ -68,4 +68,4 @@ TEST(ConfigTest, NamesEachFieldThatIsOutOfRange) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -4,7 +4,7 @@
 
 #include "protocol/wire/stream.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 std::vector<Slot> Context::ring_judges_of(Slot slot, std::size_t count) const {
   const Ring& ring = table.ring();
@@ -35,4 +35,4 @@ void Context::reply(StreamId id, const wire::StreamMessage& message, AfterReply 
   effects->add(Reply{.id = id, .frame = {offset, buffer.size() - offset}, .then = then});
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

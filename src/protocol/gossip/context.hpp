@@ -25,7 +25,7 @@
 #include "protocol/gossip/transport/routes.hpp"
 #include "protocol/wire/datagram.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// What all parts of one node share: who we are, what is known, the current input's moment and
 /// the list its effects go to. Parts keep a reference and own nothing of it.
@@ -288,4 +288,4 @@ std::vector<Slot> Context::pick_any(std::size_t count, Filter allowed) {
   return picked;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

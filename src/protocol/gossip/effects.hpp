@@ -21,7 +21,7 @@
 
 /// What the core asks of the world, in order. The world performs each effect once, in the order
 /// given, and reports results as inputs (node.hpp).
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Bytes inside Effects::bytes(); valid until the next clear().
 struct Slice {
@@ -229,4 +229,4 @@ class Effects {
   ByteVector buffer_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 Slice Exchanges::encode(const wire::StreamMessage& message) {
   ByteVector& buffer = context_.effects->buffer();
@@ -65,4 +65,4 @@ bool Exchanges::is_open(ExchangePurpose purpose, Slot slot) const {
   });
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -10,7 +10,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/wire/stream.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// What a stream that this node opened is for.
 enum class ExchangePurpose : std::uint8_t { join, stream_ping, sync, facts, batch };
@@ -56,4 +56,4 @@ class Exchanges {
   std::uint64_t next_id_ = 1;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

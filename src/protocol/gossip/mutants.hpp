@@ -8,7 +8,7 @@
 
 /// Deliberately broken cores (base/mutants.hpp): each mutant is one mistake that an implementer
 /// could make, at the place where it would be made, and that users would suffer from.
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 enum class Mutant : std::uint8_t {
   none,
@@ -56,4 +56,4 @@ enum class Mutant : std::uint8_t {
   event_lost,   // a failure is not published
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

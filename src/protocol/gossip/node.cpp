@@ -6,7 +6,7 @@
 
 #include "protocol/gossip/node_state.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 Node::Node(Config config, std::uint64_t boot, std::uint64_t seed, Instant now)
     : state_(std::make_unique<State>(std::move(config), boot, seed, now)) {}
@@ -215,4 +215,4 @@ bool Node::has_synced() const {
   return state_->has_synced();
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -23,7 +23,7 @@
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/phase.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 using rollcall::Phase;
 
@@ -295,4 +295,4 @@ class Node {
   std::unique_ptr<State> state_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

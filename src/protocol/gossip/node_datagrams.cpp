@@ -4,7 +4,7 @@
 #include "protocol/gossip/mutants.hpp"
 #include "protocol/gossip/node_state.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Above a round trip, so that two clusters do not answer each other without end.
@@ -297,4 +297,4 @@ void Node::State::on_unreachable(const Address& to, Unreachable what) {
   if (slot && !context.is_self(*slot)) detector_->on_refused(*slot);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

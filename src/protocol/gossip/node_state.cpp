@@ -12,7 +12,7 @@
 #include "protocol/gossip/membership/own_word.hpp"
 #include "protocol/wire/signed_text.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 std::unique_ptr<Detector> make_detector(Context& context, PingLog& pings, Outbox& outbox,
@@ -497,4 +497,4 @@ void Node::State::execute(CommandId id, const PingCommand& command) {
   done(id, CommandResult::done);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -32,7 +32,7 @@
 #include "protocol/gossip/transport/partners.hpp"
 #include "protocol/gossip/transport/udp_fallback.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// The parts of one node and how they are connected: the only place where they meet.
 class Node::State final : private Registrar,
@@ -229,4 +229,4 @@ class Node::State final : private Registrar,
   Instant next_deadline_ = never;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 #include "protocol/wire/stream.hpp"
 #include "protocol/wire/tags.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 // --- Requests --------------------------------------------------------------------------------
 
@@ -319,4 +319,4 @@ void Node::State::on_resolved(ResolveId id, std::span<const Address> addresses,
   joiner_.on_resolved(id, addresses, error);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -6,7 +6,7 @@
 #include "protocol/wire/datagram.hpp"
 #include "protocol/wire/stream.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 const Address here = Address::v4(127, 0, 0, 1, 50'000);
@@ -66,4 +66,4 @@ TEST(NodeStreamsTest, LetsMembersOfOneMachineUseLoopback) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -3,7 +3,7 @@
 #include "protocol/gossip/effects.hpp"
 #include "protocol/gossip/node.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 std::string_view to_text(ExchangeError error) {
   switch (error) {
@@ -24,4 +24,4 @@ std::string_view to_text(ExchangeError error) {
   return "unknown";
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -17,7 +17,7 @@
 /// What users, and the rest of the process, ask of a member.
 namespace rollcall::member {
 
-using core::CommandId;
+using gossip::CommandId;
 /// The id of a command whose answer nobody waits for.
 inline constexpr CommandId unanswered{0};
 
@@ -56,7 +56,7 @@ struct StartQuery {
 };
 /// The reader of a QueryPart wants the next one. Not answered.
 struct WantPart {
-  core::ExchangeId stream{};
+  gossip::ExchangeId stream{};
 };
 /// Not answered.
 struct CancelQuery {
@@ -64,22 +64,22 @@ struct CancelQuery {
 };
 /// The first reply to CallHandler. Not answered.
 struct HandlerLookup {
-  core::StreamId call{};
+  gossip::StreamId call{};
   bool is_found = false;
 };
 /// The reply to CallHandler or MakePart; a plain answer is one last part. Not answered.
 struct HandlerResult {
-  core::StreamId call{};
+  gossip::StreamId call{};
   std::expected<AnswerPart, std::string> part;
 };
 
 /// Beside these: a UserEvent is sent, a KeyChange is made, an Advertisement is published.
-using Command = std::variant<core::Command, ServiceChange, PlanRestart, DeregisterService,
+using Command = std::variant<gossip::Command, ServiceChange, PlanRestart, DeregisterService,
                              ReportService, CheckResult, UserEvent, KeyChange, Advertisement,
                              StartQuery, WantPart, CancelQuery, HandlerLookup, HandlerResult>;
 
-/// core::CommandDone for a core::Command, KeyReport for a KeyChange, a number for StartQuery.
-using Answer = std::variant<std::monostate, core::CommandDone, KeyReport, std::size_t>;
+/// gossip::CommandDone for a gossip::Command, KeyReport for a KeyChange, a number for StartQuery.
+using Answer = std::variant<std::monostate, gossip::CommandDone, KeyReport, std::size_t>;
 using Outcome = std::expected<Answer, Error>;
 
 }  // namespace rollcall::member

@@ -37,16 +37,16 @@ struct PersistLog {
   consensus::LogId log;
 };
 
-/// core::Lineage::encoded().
+/// gossip::Lineage::encoded().
 struct PersistLineage {
   std::string encoded;
 };
 /// The data directory is a copy of a running member's; no agent may start with it again.
 struct PersistClone {};
 /// Replace the stored value of this kind, durably, and call LocalMember::on_stored() once.
-using Persist =
-    std::variant<core::PersistBoot, core::PersistPeers, core::PersistSettings, PersistServices,
-                 PersistKeyFile, PersistKeyChanges, PersistLog, PersistLineage, PersistClone>;
+using Persist = std::variant<gossip::PersistBoot, gossip::PersistPeers, gossip::PersistSettings,
+                             PersistServices, PersistKeyFile, PersistKeyChanges, PersistLog,
+                             PersistLineage, PersistClone>;
 using WriteResult = std::expected<void, Error>;
 
 struct Done {
@@ -61,7 +61,7 @@ struct UseKeys {
 
 /// Give a user event to readers.
 struct DeliverEvent {
-  core::Publish sender;
+  gossip::Publish sender;
   UserEvent event;
 };
 
@@ -94,7 +94,7 @@ struct QueryAnswered {
 /// For QueryHooks::on_part; WantPart asks for the next.
 struct QueryPart {
   CommandId query{};
-  core::ExchangeId stream{};
+  gossip::ExchangeId stream{};
   std::string member;
   std::string text;
 };
@@ -104,17 +104,17 @@ struct QueryWaits {
 };
 /// Find the handler, reply with HandlerLookup and, unless it answers in parts, HandlerResult.
 struct CallHandler {
-  core::StreamId call{};
+  gossip::StreamId call{};
   ReceivedQuery query;
   bool in_parts = false;
 };
 /// Reply with HandlerResult.
 struct MakePart {
-  core::StreamId call{};
+  gossip::StreamId call{};
 };
 /// No more parts are wanted.
 struct EndCall {
-  core::StreamId call{};
+  gossip::StreamId call{};
 };
 
 using Effect =
@@ -126,7 +126,7 @@ using Effect =
 /// Order: the member's are performed first, so that datagrams leave under the new keys; Persist and
 ///        PublishPeers may come last. Of the node's, the member has already handled FactsTold,
 ///        CommandDone and those that persist.
-class Effects : public core::Effects {
+class Effects : public gossip::Effects {
  public:
   std::vector<Effect> own;
 };

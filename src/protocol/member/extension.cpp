@@ -10,15 +10,15 @@
 
 namespace rollcall::member {
 
-wire::Envelope envelope_of(const core::Node& node) {
+wire::Envelope envelope_of(const gossip::Node& node) {
   return {.cluster = wire::cluster_hash(node.config().cluster),
           .sender = node.life().id,
           .health = static_cast<std::uint8_t>(node.health())};
 }
 
-core::Publish warning_of(const core::Node& node, std::string message) {
+gossip::Publish warning_of(const gossip::Node& node, std::string message) {
   const auto slot = node.members().find(node.life().id);
-  return {.kind = core::EventKind::protocol_warning,
+  return {.kind = gossip::EventKind::protocol_warning,
           .name = node.config().name,
           .life = node.life(),
           .incarnation = slot ? node.members().at(*slot).incarnation : 0,
@@ -42,12 +42,12 @@ Instant Context::deadline_in(std::string_view text, Duration longest) const {
 void Context::set_system_tag(std::string_view key, std::string value) {
   Tags tags = node_.config().tags;
   tags.insert_or_assign(std::string(key), std::move(value));
-  give_node(core::SetTagsCommand{std::move(tags)});
+  give_node(gossip::SetTagsCommand{std::move(tags)});
 }
 
-void Context::announce_update(core::Slot slot) const {
-  const core::Record& record = members().at(slot);
-  core::Publish event;
+void Context::announce_update(gossip::Slot slot) const {
+  const gossip::Record& record = members().at(slot);
+  gossip::Publish event;
   event.kind = EventType::member_update;
   event.name = record.name;
   event.life = record.life;
@@ -64,7 +64,7 @@ void Context::answer(CommandId id, Outcome outcome) const {
   if (id != unanswered) add(Done{id, std::move(outcome)});
 }
 
-core::Slice Context::frame(const wire::StreamMessage& message) const {
+gossip::Slice Context::frame(const wire::StreamMessage& message) const {
   ByteVector bytes;
   wire::encode_frame(envelope_of(node_), message, bytes);
   return effects->keep(bytes);

@@ -19,10 +19,10 @@ namespace rollcall::member {
 /// All that an extension sees of its member, and can do to it, during one input.
 class Context {
  public:
-  Context(core::Node& node, bool has_directory) : persister(has_directory), node_(node) {}
+  Context(gossip::Node& node, bool has_directory) : persister(has_directory), node_(node) {}
 
-  [[nodiscard]] const core::Node& node() const { return node_; }
-  [[nodiscard]] const core::MemberTable& members() const { return node_.members(); }
+  [[nodiscard]] const gossip::Node& node() const { return node_; }
+  [[nodiscard]] const gossip::MemberTable& members() const { return node_.members(); }
   [[nodiscard]] WallTime wall_time() const {
     return WallTime(std::chrono::duration_cast<WallTime::duration>(now.time_since_epoch() + epoch));
   }
@@ -34,15 +34,15 @@ class Context {
 
   void add(Effect effect) const { effects->own.push_back(std::move(effect)); }
   /// The node answers it.
-  void give_node(const core::Command& command, CommandId id = unanswered) {
+  void give_node(const gossip::Command& command, CommandId id = unanswered) {
     node_.on_command(id, command, now, *effects);
   }
-  void set_facts(core::Topic topic, core::FactMap facts) {
-    give_node(core::SetFactsCommand{topic, std::move(facts)});
+  void set_facts(gossip::Topic topic, gossip::FactMap facts) {
+    give_node(gossip::SetFactsCommand{topic, std::move(facts)});
   }
   void set_system_tag(std::string_view key, std::string value);
   /// A member-update without a change of the record. It wakes watchers and handlers of services.
-  void announce_update(core::Slot slot) const;
+  void announce_update(gossip::Slot slot) const;
   void warn(std::string message) const;
 
   void answer(CommandId id, Outcome outcome = {}) const;
@@ -57,7 +57,7 @@ class Context {
   }
 
   /// Encodes a frame from this member, for one of the node's effects.
-  [[nodiscard]] core::Slice frame(const wire::StreamMessage& message) const;
+  [[nodiscard]] gossip::Slice frame(const wire::StreamMessage& message) const;
 
   Instant now{};
   /// The wall clock, less the monotonic one.
@@ -66,13 +66,13 @@ class Context {
   Persister persister;
 
  private:
-  core::Node& node_;
+  gossip::Node& node_;
 };
 
 /// What precedes each frame of this node.
-wire::Envelope envelope_of(const core::Node& node);
+wire::Envelope envelope_of(const gossip::Node& node);
 /// A warning, as readers get it.
-core::Publish warning_of(const core::Node& node, std::string message);
+gossip::Publish warning_of(const gossip::Node& node, std::string message);
 
 /// A feature on top of the membership protocol. Extensions know their Context, and not each other.
 ///
@@ -89,7 +89,7 @@ class Extension {
   /// False: the command is not for this extension.
   virtual bool on_command(CommandId, const Command&) { return false; }
   /// Another member has published new facts.
-  virtual void on_facts(core::Topic, const std::string& /*member*/) {}
+  virtual void on_facts(gossip::Topic, const std::string& /*member*/) {}
   /// A member has failed or left.
   virtual void on_gone(const LifeId&) {}
   /// Before those who wait for the write are answered.
@@ -97,7 +97,7 @@ class Extension {
   /// The node's deadline has come, or that of any extension.
   virtual void on_deadline() {}
   /// Last in every input, with the records that it changed.
-  virtual void after_input(std::span<const core::Slot>) {}
+  virtual void after_input(std::span<const gossip::Slot>) {}
 
   [[nodiscard]] virtual Instant next_deadline() const { return never; }
 

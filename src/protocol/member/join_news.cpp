@@ -8,31 +8,31 @@
 namespace rollcall::member {
 namespace {
 
-std::string_view prefix(const core::JoinAttempt& attempt) {
+std::string_view prefix(const gossip::JoinAttempt& attempt) {
   switch (attempt.stage) {
-    case core::JoinStage::saved_peers:
+    case gossip::JoinStage::saved_peers:
       return "saved peer ";
-    case core::JoinStage::hosts_file:
-      return attempt.seed == core::hosts_file_text ? "" : "host ";
-    case core::JoinStage::lan:
-      return attempt.outcome == core::nobody_on_lan_text ? "" : "on the LAN ";
-    case core::JoinStage::seeds:
-    case core::JoinStage::none:
-    case core::JoinStage::waiting:
+    case gossip::JoinStage::hosts_file:
+      return attempt.seed == gossip::hosts_file_text ? "" : "host ";
+    case gossip::JoinStage::lan:
+      return attempt.outcome == gossip::nobody_on_lan_text ? "" : "on the LAN ";
+    case gossip::JoinStage::seeds:
+    case gossip::JoinStage::none:
+    case gossip::JoinStage::waiting:
       break;
   }
   return "seed ";
 }
 
 /// Who is its own only seed, or alone on its LAN, begins the cluster, and misses nobody.
-bool misses_nobody(std::span<const core::JoinAttempt> attempts) {
-  return std::ranges::all_of(attempts, [](const core::JoinAttempt& attempt) {
+bool misses_nobody(std::span<const gossip::JoinAttempt> attempts) {
+  return std::ranges::all_of(attempts, [](const gossip::JoinAttempt& attempt) {
     return attempt.outcome == "is this member itself" ||
-           attempt.outcome == core::nobody_on_lan_text;
+           attempt.outcome == gossip::nobody_on_lan_text;
   });
 }
 
-std::string sentence(std::span<const core::JoinAttempt> attempts) {
+std::string sentence(std::span<const gossip::JoinAttempt> attempts) {
   std::string text = "no seed could be joined, trying again: ";
   const std::size_t told = std::min(attempts.size(), JoinNews::seeds_told_max);
   for (std::size_t at = 0; at < told; ++at) {
@@ -48,11 +48,11 @@ std::string sentence(std::span<const core::JoinAttempt> attempts) {
 
 }  // namespace
 
-std::optional<std::string> JoinNews::next(std::span<const core::JoinAttempt> attempts,
+std::optional<std::string> JoinNews::next(std::span<const gossip::JoinAttempt> attempts,
                                           Instant now) {
   if (misses_nobody(attempts)) return std::nullopt;
   std::set<std::string> outcomes;
-  for (const core::JoinAttempt& attempt : attempts) outcomes.insert(attempt.outcome);
+  for (const gossip::JoinAttempt& attempt : attempts) outcomes.insert(attempt.outcome);
   if (outcomes != told_) {
     told_ = std::move(outcomes);
     interval_ = interval_min;

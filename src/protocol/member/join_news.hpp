@@ -24,7 +24,7 @@ class JoinNews {
   static constexpr std::size_t seeds_told_max = 8;
 
   /// The sentence to report; empty if it contains nothing new.
-  std::optional<std::string> next(std::span<const core::JoinAttempt> attempts, Instant now);
+  std::optional<std::string> next(std::span<const gossip::JoinAttempt> attempts, Instant now);
   /// The next failure is a first one again.
   void forget() { told_.clear(); }
 

@@ -8,7 +8,7 @@ namespace rollcall::member {
 namespace {
 
 using namespace std::chrono_literals;
-using Attempts = std::vector<core::JoinAttempt>;
+using Attempts = std::vector<gossip::JoinAttempt>;
 
 Attempts attempts(const std::string& outcome) {
   return {{.seed = "10.0.0.1:7420", .outcome = outcome}};
@@ -51,9 +51,9 @@ TEST(JoinNewsTest, IsSilentAboutAMemberThatIsItsOwnSeed) {
 }
 
 TEST(JoinNewsTest, IsSilentAboutAMemberThatIsAloneOnItsLan) {
-  const core::JoinAttempt nobody{.seed = "LAN",
-                                 .outcome = std::string(core::nobody_on_lan_text),
-                                 .stage = core::JoinStage::lan};
+  const gossip::JoinAttempt nobody{.seed = "LAN",
+                                   .outcome = std::string(gossip::nobody_on_lan_text),
+                                   .stage = gossip::JoinStage::lan};
   EXPECT_FALSE(JoinNews().next(Attempts{nobody}, Instant{}));
 
   Attempts both = attempts("connection refused");
@@ -64,13 +64,13 @@ TEST(JoinNewsTest, IsSilentAboutAMemberThatIsAloneOnItsLan) {
 }
 
 TEST(JoinNewsTest, SaysWhatKindOfPeerWasAsked) {
-  const Attempts all = {{.seed = "a:1", .outcome = "no", .stage = core::JoinStage::saved_peers},
-                        {.seed = "b:1", .outcome = "no", .stage = core::JoinStage::seeds},
-                        {.seed = "c:1", .outcome = "no", .stage = core::JoinStage::hosts_file},
-                        {.seed = "d:1", .outcome = "no", .stage = core::JoinStage::lan},
-                        {.seed = std::string(core::hosts_file_text),
+  const Attempts all = {{.seed = "a:1", .outcome = "no", .stage = gossip::JoinStage::saved_peers},
+                        {.seed = "b:1", .outcome = "no", .stage = gossip::JoinStage::seeds},
+                        {.seed = "c:1", .outcome = "no", .stage = gossip::JoinStage::hosts_file},
+                        {.seed = "d:1", .outcome = "no", .stage = gossip::JoinStage::lan},
+                        {.seed = std::string(gossip::hosts_file_text),
                          .outcome = "names no others",
-                         .stage = core::JoinStage::hosts_file}};
+                         .stage = gossip::JoinStage::hosts_file}};
   EXPECT_EQ(JoinNews().next(all, Instant{}),
             "no seed could be joined, trying again: saved peer a:1: no; seed b:1: no; host c:1: "
             "no; on the LAN d:1: no; hosts file: names no others");

@@ -12,14 +12,14 @@ namespace {
 
 constexpr Duration disk_warning_interval = std::chrono::minutes(1);
 
-core::Config node_config(Setup& setup, const std::optional<IdentityNotary>& notary,
-                         core::Lineage& lineage) {
-  core::Config config = std::move(setup.config);
+gossip::Config node_config(Setup& setup, const std::optional<IdentityNotary>& notary,
+                           gossip::Lineage& lineage) {
+  gossip::Config config = std::move(setup.config);
   if (!setup.services.empty() || !setup.saved_services.empty()) {
     config.tags.emplace(services_tag, "");
   }
   config.lineage = &lineage;
-  if (lineage.is_established()) config.tags.emplace(core::Lineage::tag, lineage.tag_text());
+  if (lineage.is_established()) config.tags.emplace(gossip::Lineage::tag, lineage.tag_text());
   if (notary) config.notary = &*notary;
   return config;
 }
@@ -43,7 +43,7 @@ LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
                           .may_be_first = setup.may_be_first,
                           .seeds = setup.seeds}) {
   set_wall_clock(now, wall_time);
-  if (!setup.is_boot_stored) context_.persister.put(core::PersistBoot{setup.boot});
+  if (!setup.is_boot_stored) context_.persister.put(gossip::PersistBoot{setup.boot});
   node_.set_homes(std::move(setup.seeds), std::move(setup.saved_peers));
   if (setup.saved_settings) node_.set_settings(*setup.saved_settings);
 }
@@ -66,31 +66,31 @@ void LocalMember::handle(Instant now, Effects& effects, Input input) {
 }
 
 /// The effect may move when an extension adds another, so what is needed of it is copied.
-void LocalMember::on_node_effect(const core::Effect& effect) {
-  if (const auto* const event = std::get_if<core::Publish>(&effect)) {
+void LocalMember::on_node_effect(const gossip::Effect& effect) {
+  if (const auto* const event = std::get_if<gossip::Publish>(&effect)) {
     if (event->kind != EventType::member_failed && event->kind != EventType::member_leave) return;
     const LifeId life = event->life.id;
     for (Extension* const extension : extensions_) extension->on_gone(life);
-  } else if (const auto* const told = std::get_if<core::FactsTold>(&effect)) {
+  } else if (const auto* const told = std::get_if<gossip::FactsTold>(&effect)) {
     const auto [topic, name] = *told;
     for (Extension* const extension : extensions_) extension->on_facts(topic, name);
-  } else if (const auto* const done = std::get_if<core::CommandDone>(&effect)) {
+  } else if (const auto* const done = std::get_if<gossip::CommandDone>(&effect)) {
     on_node_answer(*done);
-  } else if (const auto* const reply = std::get_if<core::Reply>(&effect)) {
-    if (reply->then == core::AfterReply::close) query_server_.close(reply->id);
-  } else if (const auto* const boot = std::get_if<core::PersistBoot>(&effect)) {
+  } else if (const auto* const reply = std::get_if<gossip::Reply>(&effect)) {
+    if (reply->then == gossip::AfterReply::close) query_server_.close(reply->id);
+  } else if (const auto* const boot = std::get_if<gossip::PersistBoot>(&effect)) {
     context_.persister.put(*boot);
-  } else if (const auto* const peers = std::get_if<core::PersistPeers>(&effect)) {
+  } else if (const auto* const peers = std::get_if<gossip::PersistPeers>(&effect)) {
     context_.persister.put(*peers);
-  } else if (const auto* const settings = std::get_if<core::PersistSettings>(&effect)) {
+  } else if (const auto* const settings = std::get_if<gossip::PersistSettings>(&effect)) {
     context_.persister.put(*settings);
   }
 }
 
-void LocalMember::on_node_answer(const core::CommandDone& done) {
+void LocalMember::on_node_answer(const gossip::CommandDone& done) {
   if (done.id == unanswered) return;
-  if (done.id == settings_command_ && done.result == core::CommandResult::done) {
-    return context_.answer_when_stored<core::PersistSettings>(done.id, done);
+  if (done.id == settings_command_ && done.result == gossip::CommandResult::done) {
+    return context_.answer_when_stored<gossip::PersistSettings>(done.id, done);
   }
   context_.answer(done.id, done);
 }
@@ -98,14 +98,14 @@ void LocalMember::on_node_answer(const core::CommandDone& done) {
 void LocalMember::finish_input(std::size_t next_effect) {
   handshake_ = {};
   warn_of_failed_joins();
-  std::vector<core::Slot> changed = node_.take_changed_members();
+  std::vector<gossip::Slot> changed = node_.take_changed_members();
   for (Extension* const extension : extensions_) extension->after_input(changed);
   const auto& effects = *context_.effects;
   while (next_effect < effects.list().size()) on_node_effect(effects.list()[next_effect++]);
-  for (const core::Slot slot : long_suspects_.take_added()) changed.push_back(slot);
-  for (const core::Slot slot : restarts_.take_expired()) changed.push_back(slot);
-  for (const core::Slot slot : changed) {
-    const std::size_t index = core::index_of(slot);
+  for (const gossip::Slot slot : long_suspects_.take_added()) changed.push_back(slot);
+  for (const gossip::Slot slot : restarts_.take_expired()) changed.push_back(slot);
+  for (const gossip::Slot slot : changed) {
+    const std::size_t index = gossip::index_of(slot);
     if (index >= is_changed_.size()) is_changed_.resize(index + 1);
     if (!is_changed_[index]) changed_.push_back(slot);
     is_changed_[index] = true;
@@ -120,13 +120,13 @@ void LocalMember::finish_input(std::size_t next_effect) {
 /// Nobody waits for the outcome of tries in the background, so readers are warned.
 void LocalMember::warn_of_failed_joins() {
   if (node_.phase() == Phase::joined) return join_news_.forget();
-  const core::JoinTrouble& trouble = node_.join_trouble();
+  const gossip::JoinTrouble& trouble = node_.join_trouble();
   if (std::exchange(failed_joins_, trouble.number) == trouble.number) return;
   if (auto news = join_news_.next(trouble.attempts, context_.now)) context_.warn(std::move(*news));
 }
 
-std::vector<core::Slot> LocalMember::take_changed_members() {
-  for (const core::Slot slot : changed_) is_changed_[core::index_of(slot)] = false;
+std::vector<gossip::Slot> LocalMember::take_changed_members() {
+  for (const gossip::Slot slot : changed_) is_changed_[gossip::index_of(slot)] = false;
   return std::exchange(changed_, {});
 }
 
@@ -151,8 +151,8 @@ void LocalMember::on_command(CommandId id, const Command& command, Instant now, 
     for (Extension* const extension : extensions_) {
       if (extension->on_command(id, command)) return;
     }
-    const auto& for_node = std::get<core::Command>(command);
-    const auto* const change = std::get_if<core::ChangeSettingsCommand>(&for_node);
+    const auto& for_node = std::get<gossip::Command>(command);
+    const auto* const change = std::get_if<gossip::ChangeSettingsCommand>(&for_node);
     if (change != nullptr && change->scope == SettingsScope::cluster) settings_command_ = id;
     context_.give_node(for_node, id);
   });
@@ -186,20 +186,20 @@ void LocalMember::on_deadline(Instant now, Effects& effects) {
 }
 
 void LocalMember::on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
-                              core::LinkId link) {
+                              gossip::LinkId link) {
   handle(now, effects, [&] { node_.on_datagram(from, datagram, now, effects, link); });
 }
 
-void LocalMember::on_link(const core::LinkNews& news, Instant now, Effects& effects) {
+void LocalMember::on_link(const gossip::LinkNews& news, Instant now, Effects& effects) {
   handle(now, effects, [&] { node_.on_link(news, now, effects); });
 }
 
-void LocalMember::on_unreachable(const Address& to, core::Unreachable what, Instant now,
+void LocalMember::on_unreachable(const Address& to, gossip::Unreachable what, Instant now,
                                  Effects& effects) {
   handle(now, effects, [&] { node_.on_unreachable(to, what, now, effects); });
 }
 
-void LocalMember::on_request(core::StreamId id, const Address& from, Bytes frame, Instant now,
+void LocalMember::on_request(gossip::StreamId id, const Address& from, Bytes frame, Instant now,
                              Effects& effects) {
   handle(now, effects, [&] {
     if (wire::is_question(frame)) return query_server_.on_request(id, frame, handshake_);
@@ -207,14 +207,14 @@ void LocalMember::on_request(core::StreamId id, const Address& from, Bytes frame
   });
 }
 
-void LocalMember::on_stream_closed(core::StreamId id, core::CloseReason reason, Instant now,
+void LocalMember::on_stream_closed(gossip::StreamId id, gossip::CloseReason reason, Instant now,
                                    Effects& effects) {
   handle(now, effects, [&] {
     if (!query_server_.close(id)) node_.on_stream_closed(id, reason, now, effects);
   });
 }
 
-void LocalMember::on_exchange_reply(core::ExchangeId id, Bytes frame, Instant now,
+void LocalMember::on_exchange_reply(gossip::ExchangeId id, Bytes frame, Instant now,
                                     Effects& effects) {
   handle(now, effects, [&] {
     if (is_query(id)) return query_client_.on_reply(id, frame, handshake_);
@@ -222,25 +222,25 @@ void LocalMember::on_exchange_reply(core::ExchangeId id, Bytes frame, Instant no
   });
 }
 
-void LocalMember::on_exchange_failed(core::ExchangeId id, core::ExchangeError error, Instant now,
-                                     Effects& effects) {
+void LocalMember::on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error,
+                                     Instant now, Effects& effects) {
   handle(now, effects, [&] {
     if (is_query(id)) return query_client_.on_failed(id, error);
     node_.on_exchange_failed(id, error, now, effects);
   });
 }
 
-void LocalMember::on_watch_opened(core::WatchId id, Bytes frame, Instant now, Effects& effects) {
+void LocalMember::on_watch_opened(gossip::WatchId id, Bytes frame, Instant now, Effects& effects) {
   handle(now, effects, [&] { node_.on_watch_opened(id, frame, now, effects); });
 }
 
-void LocalMember::on_watch_closed(core::WatchId id, core::CloseReason reason, Instant now,
+void LocalMember::on_watch_closed(gossip::WatchId id, gossip::CloseReason reason, Instant now,
                                   Effects& effects) {
   handle(now, effects, [&] { node_.on_watch_closed(id, reason, now, effects); });
 }
 
-void LocalMember::on_resolved(core::ResolveId id, std::span<const Address> addresses,
-                              core::ResolveError error, Instant now, Effects& effects) {
+void LocalMember::on_resolved(gossip::ResolveId id, std::span<const Address> addresses,
+                              gossip::ResolveError error, Instant now, Effects& effects) {
   handle(now, effects, [&] { node_.on_resolved(id, addresses, error, now, effects); });
 }
 
@@ -251,7 +251,7 @@ void LocalMember::on_hosts(std::span<const HostPort> hosts, Instant now, Effects
 std::expected<Address, wire::RefusalCode> LocalMember::admit(const LifeId& life,
                                                              std::string_view name, Bytes handshake,
                                                              std::string_view proof) const {
-  const core::MemberTable& members = node_.members();
+  const gossip::MemberTable& members = node_.members();
   const auto slot = members.find(life);
   if (!slot || members.at(*slot).name != name) {
     return std::unexpected(wire::RefusalCode::not_joined);

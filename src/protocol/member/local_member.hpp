@@ -31,8 +31,8 @@ namespace rollcall::member {
 
 /// What a member is started with, and what it finds on its disk.
 struct Setup {
-  /// It must have passed core::validate().
-  core::Config config = {};
+  /// It must have passed gossip::validate().
+  gossip::Config config = {};
   std::uint64_t boot = 1;
   std::uint64_t seed = 0;
   std::vector<HostPort> seeds = {};
@@ -44,8 +44,8 @@ struct Setup {
 
   bool has_directory = false;
   std::vector<Address> saved_peers = {};
-  /// They must have passed core::validate().
-  std::optional<core::VersionedSettings> saved_settings = {};
+  /// They must have passed gossip::validate().
+  std::optional<gossip::VersionedSettings> saved_settings = {};
   ServiceRows saved_services = {};
   std::string saved_lineage = {};
   /// False: the disk was full. If the counter is used again, the cluster has it raised.
@@ -54,7 +54,7 @@ struct Setup {
   bool may_be_first = false;
 };
 
-/// The member that this process is: core::Node with its extensions, and what it stores.
+/// The member that this process is: gossip::Node with its extensions, and what it stores.
 ///
 /// Pure, like the node, whose inputs it has: the agent runs it on sockets and disks
 /// (runtime/node/node_loop), and the simulator in virtual time (sim/world). Only new keys, and the
@@ -76,19 +76,21 @@ class LocalMember {
   void stop(Instant now, Effects& effects);
 
   void on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
-                   core::LinkId link = core::LinkId::none);
-  void on_link(const core::LinkNews& news, Instant now, Effects& effects);
-  void on_unreachable(const Address& to, core::Unreachable what, Instant now, Effects& effects);
-  void on_request(core::StreamId id, const Address& from, Bytes frame, Instant now,
+                   gossip::LinkId link = gossip::LinkId::none);
+  void on_link(const gossip::LinkNews& news, Instant now, Effects& effects);
+  void on_unreachable(const Address& to, gossip::Unreachable what, Instant now, Effects& effects);
+  void on_request(gossip::StreamId id, const Address& from, Bytes frame, Instant now,
                   Effects& effects);
-  void on_stream_closed(core::StreamId id, core::CloseReason reason, Instant now, Effects& effects);
-  void on_exchange_reply(core::ExchangeId id, Bytes frame, Instant now, Effects& effects);
-  void on_exchange_failed(core::ExchangeId id, core::ExchangeError error, Instant now,
+  void on_stream_closed(gossip::StreamId id, gossip::CloseReason reason, Instant now,
+                        Effects& effects);
+  void on_exchange_reply(gossip::ExchangeId id, Bytes frame, Instant now, Effects& effects);
+  void on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error, Instant now,
                           Effects& effects);
-  void on_watch_opened(core::WatchId id, Bytes frame, Instant now, Effects& effects);
-  void on_watch_closed(core::WatchId id, core::CloseReason reason, Instant now, Effects& effects);
-  void on_resolved(core::ResolveId id, std::span<const Address> addresses, core::ResolveError error,
-                   Instant now, Effects& effects);
+  void on_watch_opened(gossip::WatchId id, Bytes frame, Instant now, Effects& effects);
+  void on_watch_closed(gossip::WatchId id, gossip::CloseReason reason, Instant now,
+                       Effects& effects);
+  void on_resolved(gossip::ResolveId id, std::span<const Address> addresses,
+                   gossip::ResolveError error, Instant now, Effects& effects);
   void on_hosts(std::span<const HostPort> hosts, Instant now, Effects& effects);
   void on_command(CommandId id, const Command& command, Instant now, Effects& effects);
   /// The Persist that was asked for last has ended.
@@ -102,21 +104,21 @@ class LocalMember {
 
   // --- Queries -------------------------------------------------------------------------------
 
-  [[nodiscard]] const core::Node& node() const { return node_; }
+  [[nodiscard]] const gossip::Node& node() const { return node_; }
   /// Slots whose record, facts or own services changed since the last call, each once.
-  [[nodiscard]] std::vector<core::Slot> take_changed_members();
+  [[nodiscard]] std::vector<gossip::Slot> take_changed_members();
   [[nodiscard]] const Services& services() const { return services_.all(); }
   [[nodiscard]] std::vector<DrainInForce> drains() const { return services_.drains(); }
   [[nodiscard]] ServiceUsage service_usage() const { return services_.usage(); }
   [[nodiscard]] bool knows_services() const { return arrival_.is_over(); }
   [[nodiscard]] bool has_checked_services() const { return services_.has_checked(); }
   /// The members whose services count as critical here.
-  [[nodiscard]] const std::set<core::Slot>& long_suspects() const { return long_suspects_.all(); }
+  [[nodiscard]] const std::set<gossip::Slot>& long_suspects() const { return long_suspects_.all(); }
   /// The members whose services are those of MemberTable::legacy().
-  [[nodiscard]] const std::set<core::Slot>& restarting() const { return restarts_.all(); }
+  [[nodiscard]] const std::set<gossip::Slot>& restarting() const { return restarts_.all(); }
   [[nodiscard]] std::expected<KeyReport, Error> key_report() const { return keys_.report(); }
   /// The first frame of an exchange for which is_query() holds.
-  [[nodiscard]] ByteVector question(core::ExchangeId id, Bytes handshake, Instant now) const {
+  [[nodiscard]] ByteVector question(gossip::ExchangeId id, Bytes handshake, Instant now) const {
     return query_client_.question(id, handshake, now);
   }
   /// The address of a member that opens a stream of the agreement. One that has just joined
@@ -129,15 +131,15 @@ class LocalMember {
  private:
   template <class Input>
   void handle(Instant now, Effects& effects, Input input);
-  void on_node_effect(const core::Effect& effect);
-  void on_node_answer(const core::CommandDone& done);
+  void on_node_effect(const gossip::Effect& effect);
+  void on_node_answer(const gossip::CommandDone& done);
   void warn_of_failed_joins();
   void finish_input(std::size_t next_effect);
 
   seal::StreamIdentity identity_;
   std::optional<IdentityNotary> notary_;
-  core::Lineage lineage_;
-  core::Node node_;
+  gossip::Lineage lineage_;
+  gossip::Node node_;
   Context context_;
 
   KeyRotation keys_;
@@ -163,7 +165,7 @@ class LocalMember {
   Instant next_disk_warning_{};
   JoinNews join_news_;
   std::uint64_t failed_joins_ = 0;
-  std::vector<core::Slot> changed_;
+  std::vector<gossip::Slot> changed_;
   std::vector<bool> is_changed_;  // by slot
   Instant next_deadline_ = never;
 };

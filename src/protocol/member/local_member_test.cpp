@@ -143,9 +143,9 @@ TEST_F(LocalMemberTest, WithoutADirectoryNothingWaitsForTheDisk) {
 }
 
 TEST_F(LocalMemberTest, AChangeOfSettingsIsAnsweredAfterItsWrite) {
-  const CommandId id = give(core::ChangeSettingsCommand{{.indirect_probes = 5}, {}, {}});
+  const CommandId id = give(gossip::ChangeSettingsCommand{{.indirect_probes = 5}, {}, {}});
   EXPECT_EQ(outcome(id), "waits");
-  ASSERT_TRUE(std::holds_alternative<core::PersistSettings>(writing_.value()));
+  ASSERT_TRUE(std::holds_alternative<gossip::PersistSettings>(writing_.value()));
 
   fail_write();
 
@@ -214,7 +214,7 @@ TEST_F(LocalMemberTest, AServiceIsRemovedWhenItHasBeenCriticalWithoutABreak) {
 
 TEST_F(LocalMemberTest, ALeaveWaitsUntilTheLastEventHasHadTimeToSpread) {
   give(UserEvent{.name = "deploy", .payload = "v2"});
-  const CommandId leave = give(core::LeaveCommand{});
+  const CommandId leave = give(gossip::LeaveCommand{});
 
   run_for(UserEvents::leave_rest - 1ms);
   EXPECT_EQ(member_->node().phase(), Phase::joined);
@@ -249,7 +249,7 @@ TEST_F(LocalMemberTest, ASecondQuestionOnAStreamTakesNoPlaceForGood) {
 
   for (std::size_t i = 0; i <= QueryServer::calls_max; ++i) {
     for (int twice = 0; twice < 2; ++twice) {
-      member_->on_request(core::StreamId{i}, {}, frame, now_, effects_);
+      member_->on_request(gossip::StreamId{i}, {}, frame, now_, effects_);
     }
   }
   collect();

@@ -110,8 +110,8 @@ class LocalMemberTest : public testing::Test {
   [[nodiscard]] bool is_offered() const { return member_->services().contains("checkout-api"); }
   [[nodiscard]] std::vector<std::string> warnings() const {
     std::vector<std::string> all;
-    for (const core::Effect& effect : effects_.list()) {
-      const auto* const event = std::get_if<core::Publish>(&effect);
+    for (const gossip::Effect& effect : effects_.list()) {
+      const auto* const event = std::get_if<gossip::Publish>(&effect);
       if (event != nullptr && !event->message.empty()) all.push_back(event->message);
     }
     return all;

@@ -79,7 +79,7 @@ TEST(KnownBad, AForgedIncarnationIsObjectedToInALargeFormedCluster) {
 
 /// No suspicion, and a patience of one lost answer: lossy links look like crashes.
 TEST(KnownBad, ATooHastyDetectorIsObjectedTo) {
-  core::Config config;
+  gossip::Config config;
   config.suspicion = false;
   config.probe_timeout = 10ms;
   config.indirect_probes = 0;
@@ -93,7 +93,7 @@ TEST(KnownBad, ATooHastyDetectorIsObjectedTo) {
 
 /// A crash that nobody was told of within the bound.
 TEST(KnownBad, ATooSlowDetectorMissesItsBound) {
-  core::Config config;
+  gossip::Config config;
   config.suspicion_time = 30s;
   Cluster cluster({.size = 6, .config = config});
   ASSERT_EQ(cluster.form(), "");

@@ -18,7 +18,7 @@ namespace rollcall::sim {
 
 /// A mutant, the trial that shows what it does, and the checker that must object.
 struct KnownBad {
-  core::Mutant mutant{};
+  gossip::Mutant mutant{};
   std::string_view trial;
   std::string_view checker;
 };
@@ -29,7 +29,7 @@ void PrintTo(const KnownBad& known, std::ostream* out) {
 
 namespace {
 
-using core::Mutant;
+using gossip::Mutant;
 
 constexpr KnownBad known_bad[] = {
     {Mutant::alive_beats_suspect, "silence", "completeness"},

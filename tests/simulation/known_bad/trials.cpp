@@ -35,10 +35,10 @@ class Stage {
     world().run_for(time);
     return cluster_.violations();
   }
-  void change(HostId host, const core::SettingsChange& change) {
-    world().command(host, core::ChangeSettingsCommand{.change = change,
-                                                      .scope = core::SettingsScope::cluster,
-                                                      .expected_number = std::nullopt});
+  void change(HostId host, const gossip::SettingsChange& change) {
+    world().command(host, gossip::ChangeSettingsCommand{.change = change,
+                                                        .scope = gossip::SettingsScope::cluster,
+                                                        .expected_number = std::nullopt});
   }
   [[nodiscard]] static std::vector<HostId> range(std::uint32_t first, std::uint32_t last) {
     std::vector<HostId> hosts;
@@ -52,7 +52,7 @@ class Stage {
 
 std::string rest(std::uint64_t seed) {
   Stage stage(seed);
-  stage.world().command(HostId{3}, core::SetTagsCommand{.tags = {{"rack", "7"}}});
+  stage.world().command(HostId{3}, gossip::SetTagsCommand{.tags = {{"rack", "7"}}});
   return stage.end(60s);
 }
 
@@ -189,7 +189,7 @@ std::string missed_restart(std::uint64_t seed) {
 std::string missed_tags(std::uint64_t seed) {
   Stage stage(seed);
   stage.world().partition({{HostId{6}}});
-  stage.world().command(HostId{3}, core::SetTagsCommand{.tags = {{"rack", "7"}}});
+  stage.world().command(HostId{3}, gossip::SetTagsCommand{.tags = {{"rack", "7"}}});
   stage.world().run_for(1500ms);
   stage.world().heal();
   return stage.end();
@@ -197,13 +197,13 @@ std::string missed_tags(std::uint64_t seed) {
 
 std::string switching(std::uint64_t seed) {
   Stage stage(seed, 24);
-  stage.change(HostId{3}, {.detector = core::DetectorKind::gossip});
+  stage.change(HostId{3}, {.detector = gossip::DetectorKind::gossip});
   return stage.end(20s);
 }
 
 std::string switching_at_once(std::uint64_t seed) {
   Stage stage(seed);
-  stage.change(HostId{3}, {.detector = core::DetectorKind::gossip});
+  stage.change(HostId{3}, {.detector = gossip::DetectorKind::gossip});
   stage.change(HostId{5}, {.suspicion_time = 3s});
   return stage.end(10s);
 }
@@ -231,8 +231,9 @@ std::string switching_while_away(std::uint64_t seed) {
 std::string many_tags(std::uint64_t seed) {
   Stage stage(seed, 24, 6s, 1s);
   for (const std::size_t bytes : {500U, 3000U, 600U}) {
-    stage.world().command(HostId{3}, core::SetTagsCommand{.tags = {{"a", std::string(bytes, 'a')},
-                                                                   {"b", std::string(900, 'b')}}});
+    stage.world().command(
+        HostId{3}, gossip::SetTagsCommand{
+                       .tags = {{"a", std::string(bytes, 'a')}, {"b", std::string(900, 'b')}}});
     stage.world().run_for(3s);
   }
   return stage.end(5s);
@@ -241,7 +242,7 @@ std::string many_tags(std::uint64_t seed) {
 std::string departure(std::uint64_t seed) {
   Stage stage(seed);
   stage.world().run_for(5s);
-  const auto leave = stage.world().command(HostId{3}, core::LeaveCommand{});
+  const auto leave = stage.world().command(HostId{3}, gossip::LeaveCommand{});
   static_cast<void>(
       stage.world().run_until([&] { return stage.world().outcome(leave) != nullptr; }, 5s));
   stage.world().crash(HostId{3});

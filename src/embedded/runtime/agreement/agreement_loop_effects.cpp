@@ -134,7 +134,7 @@ void AgreementLoop::publish(Instant now) {
   pacer_.on_published(current, front_.is_open(), agreement_.writes_wait_since(), now);
   if (pacer_.take_voter_search(now)) {
     std::vector<std::string> missed = member::missed_voters(current, peers_);
-    if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});
+    if (!missed.empty()) hooks_.command(gossip::LookForCommand{std::move(missed)});
   }
   copies_.drop_unused(now);
   witness_.forget_ended(registry(), now);
@@ -240,7 +240,7 @@ void AgreementLoop::perform(consensus::BeginNewLife& effect) {
   news.message =
       "the agreed view has removed this member, or contains a later start of a member with its "
       "name; it rejoins as if it had restarted";
-  hooks_.command(core::BeginLifeCommand{front_.ended_life(), effect.boot_above});
+  hooks_.command(gossip::BeginLifeCommand{front_.ended_life(), effect.boot_above});
 }
 
 }  // namespace rollcall::runtime

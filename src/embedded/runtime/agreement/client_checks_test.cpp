@@ -105,7 +105,7 @@ class ClientChecksTest : public testing::Test, private ClientChecksHost {
   std::vector<std::string> failed_;
   std::vector<std::string> warnings_;
   Resolver resolver_{io_, [](const HostPort&) -> Resolved {
-                       return std::unexpected(core::ResolveError::not_found);
+                       return std::unexpected(gossip::ResolveError::not_found);
                      }};
   ClientChecks checks_{io_, resolver_, 1, *this};
 

@@ -36,7 +36,7 @@ class VoteProbe final : ExchangeHost {
       wire::encode_frame(envelope_, wire::SyncRecords{.wanted = {hash_bytes(questions_[i].name)}},
                          frame);
       for (const Address& address : questions_[i].addresses) {
-        const core::ExchangeId id{++last};
+        const gossip::ExchangeId id{++last};
         asked_.emplace(id, i);
         addresses_.emplace(id, address);
         exchanges_.start(id, address, frame, setup_.timeout);
@@ -64,7 +64,7 @@ class VoteProbe final : ExchangeHost {
   }
 
  private:
-  void on_exchange_reply(core::ExchangeId id, Bytes frame) override {
+  void on_exchange_reply(gossip::ExchangeId id, Bytes frame) override {
     const auto head = wire::decode_frame_head(frame.first(wire::frame_head_bytes));
     const auto message = wire::decode_frame_body(frame.subspan(wire::frame_head_bytes));
     const auto* const sync = message ? std::get_if<wire::SyncRecords>(&*message) : nullptr;
@@ -81,12 +81,12 @@ class VoteProbe final : ExchangeHost {
     }
     exchanges_.end(id);
   }
-  void on_exchange_failed(core::ExchangeId id, core::ExchangeError error) override {
-    if (error == core::ExchangeError::foreign_key) note_foreigner(id);
-    if (error == core::ExchangeError::reset) hung_up_.emplace(asked_.at(id), addresses_.at(id));
+  void on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error) override {
+    if (error == gossip::ExchangeError::foreign_key) note_foreigner(id);
+    if (error == gossip::ExchangeError::reset) hung_up_.emplace(asked_.at(id), addresses_.at(id));
   }
 
-  void note_foreigner(core::ExchangeId id) {
+  void note_foreigner(gossip::ExchangeId id) {
     const std::string& name = questions_[asked_.at(id)].name;
     foreigner_ = addresses_.at(id);
     foreigner_name_ = name.empty() ? "one of the voters" : name;
@@ -104,8 +104,8 @@ class VoteProbe final : ExchangeHost {
   std::shared_ptr<KeysInForce> keys_;
   const std::vector<VoteQuestion>& questions_;
   std::vector<std::optional<LogEngine::Standing>> votes_;
-  std::map<core::ExchangeId, std::size_t> asked_;
-  std::map<core::ExchangeId, Address> addresses_;
+  std::map<gossip::ExchangeId, std::size_t> asked_;
+  std::map<gossip::ExchangeId, Address> addresses_;
   std::map<std::size_t, Address> hung_up_;  // by question
   std::optional<Address> foreigner_;
   std::string foreigner_name_;

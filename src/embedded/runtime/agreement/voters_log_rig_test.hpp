@@ -172,12 +172,12 @@ class LogParty final : private LogHost, private PeerLinksHost, private StreamHos
   }
   void on_peer_unreachable(const std::string& peer) override { engine_->on_unreachable(peer); }
 
-  void on_exchange_reply(core::ExchangeId, Bytes) override {}
-  void on_exchange_failed(core::ExchangeId, core::ExchangeError) override {}
-  void on_watch_opened(core::WatchId, Bytes) override {}
-  void on_watch_closed(core::WatchId, core::CloseReason) override {}
-  void on_request(core::StreamId, const Address&, Bytes) override {}
-  void on_stream_closed(core::StreamId, core::CloseReason) override {}
+  void on_exchange_reply(gossip::ExchangeId, Bytes) override {}
+  void on_exchange_failed(gossip::ExchangeId, gossip::ExchangeError) override {}
+  void on_watch_opened(gossip::WatchId, Bytes) override {}
+  void on_watch_closed(gossip::WatchId, gossip::CloseReason) override {}
+  void on_request(gossip::StreamId, const Address&, Bytes) override {}
+  void on_stream_closed(gossip::StreamId, gossip::CloseReason) override {}
   void on_stream_refused(wire::RefusalCode) override {}
   [[nodiscard]] wire::Envelope envelope() const override {
     return {.cluster = wire::cluster_hash("test"), .sender = life_, .health = 0};

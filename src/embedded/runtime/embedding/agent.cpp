@@ -30,15 +30,15 @@ std::string mismatch_text(const SettingsVersion& in_force, const SettingsVersion
          "; read them again and retry";
 }
 
-std::string outcomes_text(const std::vector<core::JoinAttempt>& attempts) {
+std::string outcomes_text(const std::vector<gossip::JoinAttempt>& attempts) {
   return joined(attempts, "; ",
-                [](const core::JoinAttempt& one) { return one.seed + ": " + one.outcome; });
+                [](const gossip::JoinAttempt& one) { return one.seed + ": " + one.outcome; });
 }
 
 /// All that is wrong, the first field named.
-Error invalid_settings(const std::vector<core::ConfigProblem>& problems) {
+Error invalid_settings(const std::vector<gossip::ConfigProblem>& problems) {
   Error error{ErrorCode::invalid_option, {}, problems.front().field};
-  for (const core::ConfigProblem& problem : problems) {
+  for (const gossip::ConfigProblem& problem : problems) {
     if (!error.message.empty()) error.message += "; " + problem.field + ": ";
     error.message += problem.message;
     error.problems.push_back({problem.field, problem.message});
@@ -47,29 +47,29 @@ Error invalid_settings(const std::vector<core::ConfigProblem>& problems) {
 }
 
 /// The error that a result stands for; only for results other than done.
-Error to_error(const core::CommandDone& done) {
+Error to_error(const gossip::CommandDone& done) {
   switch (done.result) {
-    case core::CommandResult::join_failed:
+    case gossip::CommandResult::join_failed:
       return {ErrorCode::join_failed,
               "no seed could be joined: " + outcomes_text(done.attempts) +
                   "; name a member of this cluster that is up",
               {}};
-    case core::CommandResult::name_in_use:
+    case gossip::CommandResult::name_in_use:
       return {ErrorCode::name_in_use,
               "another live member has this name: " + outcomes_text(done.attempts), "name"};
-    case core::CommandResult::cancelled:
+    case gossip::CommandResult::cancelled:
       return {ErrorCode::join_failed, "the join was cancelled", {}};
-    case core::CommandResult::unknown_member:
+    case gossip::CommandResult::unknown_member:
       return {ErrorCode::unknown_member, "no member of that name is known", "name"};
-    case core::CommandResult::invalid:
+    case gossip::CommandResult::invalid:
       if (!done.problems.empty()) return invalid_settings(done.problems);
       return {ErrorCode::invalid_option, "the tags are not allowed", "tag"};
-    case core::CommandResult::version_mismatch:
+    case gossip::CommandResult::version_mismatch:
       return {ErrorCode::version_mismatch,
               "the settings have changed: their version is not the expected one",
               {}};
-    case core::CommandResult::done:
-    case core::CommandResult::not_allowed:
+    case gossip::CommandResult::done:
+    case gossip::CommandResult::not_allowed:
       break;
   }
   // The core refuses but one thing besides force-leave, which has words of its own.
@@ -84,8 +84,8 @@ Error join_error(const Error& error) {
 
 /// A command that the node has refused is an error, too.
 member::Outcome with_refusals(const member::Outcome& outcome) {
-  const auto* const done = outcome ? std::get_if<core::CommandDone>(&*outcome) : nullptr;
-  if (done == nullptr || done->result == core::CommandResult::done) return outcome;
+  const auto* const done = outcome ? std::get_if<gossip::CommandDone>(&*outcome) : nullptr;
+  if (done == nullptr || done->result == gossip::CommandResult::done) return outcome;
   return std::unexpected(to_error(*done));
 }
 
@@ -135,21 +135,21 @@ void Agent::join(const std::vector<std::string>& seeds, JoinCallback done) {
     return done(std::unexpected(
         Error{ErrorCode::invalid_option, "no seed is given; give HOST:PORT of a member", "join"}));
   }
-  impl_->node_loop().command(core::JoinCommand{std::move(*parsed)},
+  impl_->node_loop().command(gossip::JoinCommand{std::move(*parsed)},
                              [done = std::move(done)](const member::Outcome& outcome) {
                                const member::Outcome result = with_refusals(outcome);
                                if (!result) {
                                  return done(std::unexpected(join_error(result.error())));
                                }
-                               done(JoinReport{std::get<core::CommandDone>(*result).attempts});
+                               done(JoinReport{std::get<gossip::CommandDone>(*result).attempts});
                              });
 }
 
 void Agent::Impl::leave(consensus::Departure departure, DoneCallback done) {
-  if (is_closed() || !agreement_) return command(core::LeaveCommand{}, std::move(done));
+  if (is_closed() || !agreement_) return command(gossip::LeaveCommand{}, std::move(done));
   agreement_->prepare_to_leave(departure, [loop = loop_, node_loop = node_loop_,
                                            done = runtime::always_answered(std::move(done))] {
-    give(*node_loop, core::LeaveCommand{}, done);
+    give(*node_loop, gossip::LeaveCommand{}, done);
   });
 }
 
@@ -172,7 +172,7 @@ void Agent::change_settings(const SettingsChange& change, SettingsScope scope,
     }
     done(std::unexpected(std::move(error)));
   };
-  core::ChangeSettingsCommand command{
+  gossip::ChangeSettingsCommand command{
       .change = change, .scope = scope, .expected_number = std::nullopt};
   if (expected) command.expected_number = expected->number;
   if (expected && !expected->origin.empty()) {
@@ -260,7 +260,7 @@ void Agent::set_faults(const FaultPlan& plan, DoneCallback done) {
 }
 
 void Agent::cancel_join() {
-  impl_->command(core::CancelJoinCommand{}, [](const std::expected<void, Error>&) {});
+  impl_->command(gossip::CancelJoinCommand{}, [](const std::expected<void, Error>&) {});
 }
 
 void Agent::leave(DoneCallback done) {
@@ -278,7 +278,7 @@ void Agent::leave_for_good(DoneCallback done) {
 
 void Agent::force_leave(const std::string& name, DoneCallback done) {
   const bool is_self = name == impl_->options().name;
-  impl_->command(core::ForceLeaveCommand{name},
+  impl_->command(gossip::ForceLeaveCommand{name},
                  [name, is_self, done = std::move(done)](std::expected<void, Error> result) {
                    if (!result) explain_force_leave(result.error(), name, is_self);
                    done(std::move(result));
@@ -310,7 +310,7 @@ bool Agent::knows_services() const {
 
 Status Agent::status() const {
   const runtime::StatusNumbers numbers = impl_->board()->numbers();
-  const core::Counters& counters = numbers.counters;
+  const gossip::Counters& counters = numbers.counters;
   const runtime::SharedKeys keys = impl_->keys();
   Status status{.cluster = options().cluster,
                 .name = options().name,

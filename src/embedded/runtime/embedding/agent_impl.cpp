@@ -56,7 +56,7 @@ void take_kept_settings(const runtime::Store& store, const std::string& director
                         runtime::NodeSetup& setup) {
   std::string trouble = store.settings_trouble();
   if (store.settings()) {
-    const auto problems = core::validate(store.settings()->settings, setup.member.config.profile);
+    const auto problems = gossip::validate(store.settings()->settings, setup.member.config.profile);
     if (problems.empty()) {
       setup.member.saved_settings = store.settings();
       return;
@@ -95,7 +95,7 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   const Address own = {.ip = sockets->source.get().value_or(sockets->address).ip,
                        .port = sockets->address.port};
   if (checked->config.transport == Transport::tcp && own != *advertise) {
-    checked->config.tags.emplace(core::proxy_tag, "1");
+    checked->config.tags.emplace(gossip::proxy_tag, "1");
   }
   sockets->allowed = std::move(checked->allowed);
   checked->options.bind = to_text(sockets->address);

@@ -67,7 +67,7 @@ std::expected<void, Error> Agent::force_leave(const std::string& name) {
 std::expected<void, Error> Agent::set_tags(const Tags& tags) {
   if (auto error = runtime::check_tags(tags)) return std::unexpected(std::move(*error));
   return wait_for_agent<void>(impl_->may_wait(), [&](auto done) {
-    impl_->command(core::SetTagsCommand{tags}, std::move(done));
+    impl_->command(gossip::SetTagsCommand{tags}, std::move(done));
   });
 }
 

@@ -52,8 +52,8 @@ std::expected<Address, Error> parse_endpoint(const std::string& text, const char
   return addresses->front();
 }
 
-core::Config make_config(const Options& options) {
-  core::Config config;
+gossip::Config make_config(const Options& options) {
+  gossip::Config config;
   static_cast<ClusterSettings&>(config) = schema::cluster_settings(options);
   config.cluster = options.cluster;
   config.name = options.name;
@@ -127,7 +127,7 @@ std::vector<FieldProblem> problems_of(const Options& options) {
     problems.push_back({error->field, error->message});
   }
   // The core knows what goes together; the ranges it has from the same table.
-  for (FieldProblem& problem : core::validate(make_config(given))) {
+  for (FieldProblem& problem : gossip::validate(make_config(given))) {
     const bool is_told =
         std::ranges::find(problems, problem.field, &FieldProblem::field) != problems.end();
     if (!is_told) problems.push_back(std::move(problem));
@@ -212,7 +212,7 @@ std::optional<Error> check_tags(const Tags& tags) {
                           "'" + key + "' begins with '" + std::string(wire::system_tag_prefix) +
                               "', which is reserved for rollcall's own tags; choose another key");
   }
-  auto problem = core::problem_with_tags(tags);
+  auto problem = gossip::problem_with_tags(tags);
   if (!problem) return std::nullopt;
   return invalid_option("tag", std::move(*problem));
 }

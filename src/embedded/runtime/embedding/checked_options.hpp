@@ -24,7 +24,7 @@ struct CheckedOptions {
   /// As given, with the name filled in.
   Options options;
   /// Everything but the address that others are told, which is known once the port is bound.
-  core::Config config;
+  gossip::Config config;
   Address bind;
   AllowList allowed;
   /// Port 0: that of the socket.

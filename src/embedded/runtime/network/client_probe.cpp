@@ -99,7 +99,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
   void on_resolved(const Resolved& addresses) {
     if (!done_) return;
     if (!addresses) {
-      const bool is_unknown = addresses.error() == core::ResolveError::not_found;
+      const bool is_unknown = addresses.error() == gossip::ResolveError::not_found;
       return end(Verdict::missed, lookup_error(is_unknown ? "found no address" : "failed"));
     }
     for (const Address& address : *addresses) endpoints_.push_back(to_endpoint(address));

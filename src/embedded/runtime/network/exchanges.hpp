@@ -34,29 +34,31 @@ class Exchanges {
   Exchanges(const Exchanges&) = delete;
   Exchanges& operator=(const Exchanges&) = delete;
 
-  void start(core::ExchangeId id, const Address& to, Bytes frame, Duration timeout);
+  void start(gossip::ExchangeId id, const Address& to, Bytes frame, Duration timeout);
   /// Likewise, with a frame that depends on the greetings that the stream began with.
   using MakeFrame = std::function<ByteVector(Bytes greetings)>;
-  void start(core::ExchangeId id, const Address& to, MakeFrame make, Duration timeout);
+  void start(gossip::ExchangeId id, const Address& to, MakeFrame make, Duration timeout);
   /// Of a stream that is answered.
-  [[nodiscard]] Bytes greetings(core::ExchangeId id) const { return streams_.at(id)->greetings(); }
-  void proceed(core::ExchangeId id, Bytes frame, Duration timeout);
-  void end(core::ExchangeId id);
+  [[nodiscard]] Bytes greetings(gossip::ExchangeId id) const {
+    return streams_.at(id)->greetings();
+  }
+  void proceed(gossip::ExchangeId id, Bytes frame, Duration timeout);
+  void end(gossip::ExchangeId id);
   void close_all();
   [[nodiscard]] std::size_t size() const { return streams_.size(); }
 
  private:
-  void ask(core::ExchangeId id, ByteVector frame);
-  void await_reply(core::ExchangeId id);
-  void on_reply(core::ExchangeId id, Bytes frame);
-  void fail(core::ExchangeId id, core::ExchangeError error);
-  void fail_later(core::ExchangeId id, core::ExchangeError error);
+  void ask(gossip::ExchangeId id, ByteVector frame);
+  void await_reply(gossip::ExchangeId id);
+  void on_reply(gossip::ExchangeId id, Bytes frame);
+  void fail(gossip::ExchangeId id, gossip::ExchangeError error);
+  void fail_later(gossip::ExchangeId id, gossip::ExchangeError error);
 
   boost::asio::io_context& io_;
   LocalEnd from_;
   ExchangeHost& host_;
   ByteBudget budget_;
-  std::map<core::ExchangeId, std::shared_ptr<FrameStream>> streams_;
+  std::map<gossip::ExchangeId, std::shared_ptr<FrameStream>> streams_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 };

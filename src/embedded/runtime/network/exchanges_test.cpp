@@ -11,7 +11,7 @@ class ExchangesTest : public testing::Test {
  protected:
   void start(Duration timeout = 10s) { start_to(peer_.address, timeout); }
   void start_to(const Address& to, Duration timeout = 10s) {
-    exchanges_.start(core::ExchangeId{1}, to, request_, timeout);
+    exchanges_.start(gossip::ExchangeId{1}, to, request_, timeout);
   }
   [[nodiscard]] RawPeer accept() const { return RawPeer::accept_from(peer_.tcp.get()); }
   testing::AssertionResult until_reported() {
@@ -49,7 +49,7 @@ TEST_F(ExchangesTest, GoesOnWithAnotherQuestion) {
   peer.say(reply_);
   ASSERT_TRUE(until_reported());
 
-  exchanges_.proceed(core::ExchangeId{1}, request_, 10s);
+  exchanges_.proceed(gossip::ExchangeId{1}, request_, 10s);
   peer.say(reply_);
 
   ASSERT_TRUE(run_until(io_, [this] { return host_.frames.size() == 2; }));
@@ -163,7 +163,7 @@ TEST_F(ExchangesTest, SaysNothingOfAnExchangeThatWasEnded) {
   RawPeer peer = accept();
   ASSERT_TRUE(until_heard(peer, request_.size()));
 
-  exchanges_.end(core::ExchangeId{1});
+  exchanges_.end(gossip::ExchangeId{1});
   ASSERT_TRUE(run_until(io_, [&] { return peer.is_ended(); }));
 
   EXPECT_EQ(host_.lines, "");
@@ -171,7 +171,7 @@ TEST_F(ExchangesTest, SaysNothingOfAnExchangeThatWasEnded) {
 }
 
 TEST_F(ExchangesTest, TellsThatAnEndedExchangeCannotGoOn) {
-  exchanges_.proceed(core::ExchangeId{9}, request_, 1s);
+  exchanges_.proceed(gossip::ExchangeId{9}, request_, 1s);
 
   ASSERT_TRUE(until_reported());
   EXPECT_EQ(host_.lines, "exchange 9 failed: connection closed before an answer\n");
@@ -179,7 +179,7 @@ TEST_F(ExchangesTest, TellsThatAnEndedExchangeCannotGoOn) {
 
 TEST_F(ExchangesTest, ConnectsFromTheAddressItIsBoundTo) {
   Exchanges exchanges(io_, {Address::v4(127, 0, 0, 9, 1234)}, host_);
-  exchanges.start(core::ExchangeId{1}, peer_.address, request_, 10s);
+  exchanges.start(gossip::ExchangeId{1}, peer_.address, request_, 10s);
   io_.restart();
   io_.run_for(1ms);
 

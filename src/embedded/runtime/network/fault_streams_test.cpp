@@ -55,7 +55,7 @@ TEST_F(FaultStreamsTest, ANewStreamAcrossACutIsMetWithSilence) {
     host_.lines.clear();
     cut(nobody, direction);
 
-    exchanges.start(core::ExchangeId{1}, nobody, question_, 80ms);
+    exchanges.start(gossip::ExchangeId{1}, nobody, question_, 80ms);
 
     ASSERT_TRUE(until_reported("exchange 1 failed: no answer in time")) << host_.lines;
   }
@@ -64,7 +64,7 @@ TEST_F(FaultStreamsTest, ANewStreamAcrossACutIsMetWithSilence) {
 TEST_F(FaultStreamsTest, AStreamBegunDuringACutGoesOnAfterIt) {
   Exchanges exchanges(io_, {loopback()}, host_);
   cut(peer_.address);
-  exchanges.start(core::ExchangeId{1}, peer_.address, question_, 10s);
+  exchanges.start(gossip::ExchangeId{1}, peer_.address, question_, 10s);
   let_pass();
   EXPECT_EQ(::accept4(peer_.tcp.get(), nullptr, nullptr, SOCK_NONBLOCK), -1);
 
@@ -80,7 +80,7 @@ TEST_F(FaultStreamsTest, AStreamBegunDuringACutGoesOnAfterIt) {
 
 TEST_F(FaultStreamsTest, TheEndOfAnOpenStreamIsNotSeenAcrossACut) {
   Watches watches(io_, {loopback()}, host_);
-  watches.open(core::WatchId{1}, peer_.address, question_, 10s);
+  watches.open(gossip::WatchId{1}, peer_.address, question_, 10s);
   RawPeer peer = RawPeer::accept_from(peer_.tcp.get());
   peer.say(answer_);
   ASSERT_TRUE(until_reported("watch 1 open"));
@@ -96,13 +96,13 @@ TEST_F(FaultStreamsTest, TheEndOfAnOpenStreamIsNotSeenAcrossACut) {
 
 TEST_F(FaultStreamsTest, ThePeerDoesNotSeeAStreamClosedAcrossACut) {
   Watches watches(io_, {loopback()}, host_);
-  watches.open(core::WatchId{1}, peer_.address, question_, 10s);
+  watches.open(gossip::WatchId{1}, peer_.address, question_, 10s);
   RawPeer peer = RawPeer::accept_from(peer_.tcp.get());
   peer.say(answer_);
   ASSERT_TRUE(until_reported("watch 1 open"));
 
   cut(peer_.address);
-  watches.close(core::WatchId{1});
+  watches.close(gossip::WatchId{1});
   let_pass();
   EXPECT_FALSE(peer.is_ended());
 
@@ -151,8 +151,8 @@ TEST_F(FaultStreamsTest, WhoOpensAStreamIsKnownByHisLife) {
   let_pass();
   EXPECT_EQ(host_.lines, "");
 
-  host_.when_asked = [&](core::StreamId id) {
-    inbound.reply(id, answer_, core::AfterReply::keep_open);
+  host_.when_asked = [&](gossip::StreamId id) {
+    inbound.reply(id, answer_, gossip::AfterReply::keep_open);
   };
   heal();
   EXPECT_TRUE(until_reported("stream 1 asks"));
@@ -198,8 +198,8 @@ TEST_F(FaultStreamsTest, AnAnswerWaitsForTheEndOfACut) {
   inbound.start();
   lives_.known = loopback(7);
   cut(loopback(7), FaultDirection::out);
-  host_.when_asked = [&](core::StreamId id) {
-    inbound.reply(id, answer_, core::AfterReply::keep_open);
+  host_.when_asked = [&](gossip::StreamId id) {
+    inbound.reply(id, answer_, gossip::AfterReply::keep_open);
   };
 
   RawPeer peer = RawPeer::connect_to(own.address);
@@ -217,7 +217,7 @@ TEST_F(FaultStreamsTest, AFrozenMemberDoesNothingAndIsNotConfusedAfterwards) {
   InboundStreams inbound(io_, std::move(own.tcp), host_, {});
   inbound.start();
   Exchanges exchanges(io_, {loopback()}, host_);
-  exchanges.start(core::ExchangeId{1}, peer_.address, question_, 350ms);
+  exchanges.start(gossip::ExchangeId{1}, peer_.address, question_, 350ms);
   RawPeer asked = RawPeer::accept_from(peer_.tcp.get());
   ASSERT_TRUE(run_until(io_, [&] { return asked.heard() == question_; }));
   let_pass();  // until the answer is waited for

@@ -40,8 +40,8 @@ enum class StreamFailure : std::uint8_t {
   foreign_key,    // the other side has another key than this member, or none
   other
 };
-core::ExchangeError exchange_error(StreamFailure failure);
-core::CloseReason close_reason(StreamFailure failure);
+gossip::ExchangeError exchange_error(StreamFailure failure);
+gossip::CloseReason close_reason(StreamFailure failure);
 
 /// How many bytes of unfinished frames a set of streams may hold together.
 struct ByteBudget {

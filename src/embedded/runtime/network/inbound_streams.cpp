@@ -186,7 +186,7 @@ void InboundStreams::rest() {
 
 void InboundStreams::admit(UniqueFd fd, const Address& from) {
   if (!make_room(from)) return turn_away(fd.get());
-  const auto id = core::StreamId{next_id_++};
+  const auto id = gossip::StreamId{next_id_++};
   auto stream = std::make_shared<FrameStream>(io_, budget_, std::move(fd), from.is_v4());
   stream->obey(host_.faults(), std::nullopt);
   stream->seal(host_.keys());
@@ -232,7 +232,7 @@ bool InboundStreams::evict_unproven() {
 
 // --- Frames --------------------------------------------------------------------------------
 
-void InboundStreams::read(core::StreamId id) {
+void InboundStreams::read(gossip::StreamId id) {
   streams_.at(id).stream->read(
       [this, id](std::expected<Bytes, StreamFailure> frame) {
         if (!frame) return on_failure(id, frame.error());
@@ -241,7 +241,7 @@ void InboundStreams::read(core::StreamId id) {
       [this, id](std::size_t bytes) { set_deadline(id, times_.frame_time_max + time_for(bytes)); });
 }
 
-void InboundStreams::on_frame(core::StreamId id, Bytes frame) {
+void InboundStreams::on_frame(gossip::StreamId id, Bytes frame) {
   Entry& entry = streams_.at(id);
   // Kept alive: the core may end the stream while it reads the frame.
   const std::shared_ptr<FrameStream> stream = entry.stream;
@@ -269,7 +269,7 @@ void InboundStreams::on_frame(core::StreamId id, Bytes frame) {
 }
 
 /// False unless the frame is a valid link-hello of this cluster. The core refuses other ones.
-bool InboundStreams::hand_over_link(core::StreamId id, Bytes frame) {
+bool InboundStreams::hand_over_link(gossip::StreamId id, Bytes frame) {
   if (frame.size() > hello_bytes_max) return false;
   const auto head = wire::decode_frame_head(frame.first(wire::frame_head_bytes));
   const auto message = wire::decode_frame_body(frame.subspan(wire::frame_head_bytes));
@@ -283,7 +283,7 @@ bool InboundStreams::hand_over_link(core::StreamId id, Bytes frame) {
   return true;
 }
 
-void InboundStreams::hand_over(core::StreamId id, Bytes hello, AgreementAsker asker,
+void InboundStreams::hand_over(gossip::StreamId id, Bytes hello, AgreementAsker asker,
                                std::uint8_t version) {
   const auto head = wire::decode_frame_head(hello.first(wire::frame_head_bytes));
   if (!head) return refuse(id, wire::RefusalCode::malformed, wire::to_text(head.error()));
@@ -301,10 +301,10 @@ void InboundStreams::hand_over(core::StreamId id, Bytes hello, AgreementAsker as
   host_.on_agreement_stream(std::move(stream));
 }
 
-void InboundStreams::reply(core::StreamId id, Bytes frame, core::AfterReply then) {
+void InboundStreams::reply(gossip::StreamId id, Bytes frame, gossip::AfterReply then) {
   const auto at = streams_.find(id);
   if (at == streams_.end() || at->second.standing == Standing::finishing) return;
-  if (then == core::AfterReply::close) return say_last(id, {frame.begin(), frame.end()});
+  if (then == gossip::AfterReply::close) return say_last(id, {frame.begin(), frame.end()});
   if (is_watch_reply(frame)) at->second.standing = Standing::watching;
   set_deadline(id, times_.frame_time_max + time_for(frame.size()));
   at->second.stream->write({frame.begin(), frame.end()}, [this, id](auto failure) {
@@ -313,7 +313,7 @@ void InboundStreams::reply(core::StreamId id, Bytes frame, core::AfterReply then
   });
 }
 
-void InboundStreams::on_replied(core::StreamId id) {
+void InboundStreams::on_replied(gossip::StreamId id) {
   const Entry& entry = streams_.at(id);
   if (entry.standing == Standing::watching) {
     entry.stream->no_deadline();
@@ -324,17 +324,17 @@ void InboundStreams::on_replied(core::StreamId id) {
   read(id);
 }
 
-void InboundStreams::on_failure(core::StreamId id, StreamFailure failure) {
+void InboundStreams::on_failure(gossip::StreamId id, StreamFailure failure) {
   if (const auto refusal = refusal_for(failure)) return refuse(id, refusal->code, refusal->detail);
   end(id, close_reason(failure));
 }
 
-void InboundStreams::refuse(core::StreamId id, wire::RefusalCode code, std::string_view detail) {
+void InboundStreams::refuse(gossip::StreamId id, wire::RefusalCode code, std::string_view detail) {
   const Entry& entry = streams_.at(id);
   const bool is_known = entry.standing != Standing::unproven;
   say_last(id, refusal_frame(code, detail));
   host_.on_stream_refused(code);
-  if (is_known) host_.on_stream_closed(id, core::CloseReason::other);
+  if (is_known) host_.on_stream_closed(id, gossip::CloseReason::other);
 }
 
 ByteVector InboundStreams::refusal_frame(wire::RefusalCode code, std::string_view detail) const {
@@ -345,7 +345,7 @@ ByteVector InboundStreams::refusal_frame(wire::RefusalCode code, std::string_vie
 
 // --- Ending --------------------------------------------------------------------------------
 
-void InboundStreams::say_last(core::StreamId id, ByteVector frame) {
+void InboundStreams::say_last(gossip::StreamId id, ByteVector frame) {
   Entry& entry = streams_.at(id);
   entry.standing = Standing::finishing;
   set_deadline(id, times_.frame_time_max + time_for(frame.size()));
@@ -355,19 +355,19 @@ void InboundStreams::say_last(core::StreamId id, ByteVector frame) {
   });
 }
 
-void InboundStreams::end(core::StreamId id, core::CloseReason reason) {
+void InboundStreams::end(gossip::StreamId id, gossip::CloseReason reason) {
   const Standing standing = streams_.at(id).standing;
   forget(id);
   const bool is_known = standing == Standing::asking || standing == Standing::watching;
   if (is_known) host_.on_stream_closed(id, reason);
 }
 
-void InboundStreams::set_deadline(core::StreamId id, Duration duration) {
+void InboundStreams::set_deadline(gossip::StreamId id, Duration duration) {
   streams_.at(id).stream->expire_after(duration,
-                                       [this, id] { end(id, core::CloseReason::timeout); });
+                                       [this, id] { end(id, gossip::CloseReason::timeout); });
 }
 
-std::shared_ptr<FrameStream> InboundStreams::take(core::StreamId id) {
+std::shared_ptr<FrameStream> InboundStreams::take(gossip::StreamId id) {
   const auto at = streams_.find(id);
   const auto same_ip = count_by_ip_.find(at->second.from.ip);
   if (--same_ip->second == 0) count_by_ip_.erase(same_ip);

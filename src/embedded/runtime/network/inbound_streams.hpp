@@ -37,7 +37,7 @@ namespace rollcall::runtime {
 /// Threads: none; the loop's thread only.
 class InboundStreams {
  public:
-  /// With room for the readers of a core::BatchServer.
+  /// With room for the readers of a gossip::BatchServer.
   static constexpr std::size_t streams_max = 2048;
   /// One host cannot take every place. Loopback is exempt: all of a test cluster lives there.
   static constexpr std::size_t streams_per_ip_max = 256;
@@ -62,9 +62,9 @@ class InboundStreams {
     spare_.refill();
     wait_for_peer();
   }
-  void reply(core::StreamId id, Bytes frame, core::AfterReply then);
+  void reply(gossip::StreamId id, Bytes frame, gossip::AfterReply then);
   /// What the stream began with; nothing if it is not sealed, or has ended.
-  [[nodiscard]] Bytes greetings(core::StreamId id) const {
+  [[nodiscard]] Bytes greetings(gossip::StreamId id) const {
     const auto at = streams_.find(id);
     return at == streams_.end() ? Bytes() : at->second.stream->greetings();
   }
@@ -96,19 +96,19 @@ class InboundStreams {
   void turn_away(int fd);
   bool make_room(const Address& from);
   bool evict_unproven();
-  void read(core::StreamId id);
-  void on_frame(core::StreamId id, Bytes frame);
-  void hand_over(core::StreamId id, Bytes hello, AgreementAsker asker, std::uint8_t version);
-  bool hand_over_link(core::StreamId id, Bytes frame);
-  void on_failure(core::StreamId id, StreamFailure failure);
-  void refuse(core::StreamId id, wire::RefusalCode code, std::string_view detail);
+  void read(gossip::StreamId id);
+  void on_frame(gossip::StreamId id, Bytes frame);
+  void hand_over(gossip::StreamId id, Bytes hello, AgreementAsker asker, std::uint8_t version);
+  bool hand_over_link(gossip::StreamId id, Bytes frame);
+  void on_failure(gossip::StreamId id, StreamFailure failure);
+  void refuse(gossip::StreamId id, wire::RefusalCode code, std::string_view detail);
   [[nodiscard]] ByteVector refusal_frame(wire::RefusalCode code, std::string_view detail) const;
-  void on_replied(core::StreamId id);
-  void say_last(core::StreamId id, ByteVector frame);
-  void end(core::StreamId id, core::CloseReason reason);
-  std::shared_ptr<FrameStream> take(core::StreamId id);
-  void forget(core::StreamId id) { take(id)->close(); }
-  void set_deadline(core::StreamId id, Duration duration);
+  void on_replied(gossip::StreamId id);
+  void say_last(gossip::StreamId id, ByteVector frame);
+  void end(gossip::StreamId id, gossip::CloseReason reason);
+  std::shared_ptr<FrameStream> take(gossip::StreamId id);
+  void forget(gossip::StreamId id) { take(id)->close(); }
+  void set_deadline(gossip::StreamId id, Duration duration);
 
   boost::asio::io_context& io_;
   boost::asio::posix::stream_descriptor listener_;
@@ -120,7 +120,7 @@ class InboundStreams {
   /// There was no descriptor for a peer, and not all of the reserve are back.
   bool is_short_ = false;
   std::uint64_t next_id_ = 1;
-  std::map<core::StreamId, Entry> streams_;
+  std::map<gossip::StreamId, Entry> streams_;
   std::map<Ip, std::size_t> count_by_ip_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);

@@ -19,7 +19,7 @@ class InboundStreamsTest : public testing::Test {
     BoundSockets sockets = bound();
     address_ = sockets.address;
     listener_ = std::move(sockets.tcp);
-    host_.when_asked = [this](core::StreamId id) {
+    host_.when_asked = [this](gossip::StreamId id) {
       if (reply_) streams_->reply(id, *reply_, then_);
     };
   }
@@ -61,7 +61,7 @@ class InboundStreamsTest : public testing::Test {
   const ByteVector ping_ = frame_of(wire::StreamPing{.target = {3, 4}});
   const ByteVector ack_ = frame_of(wire::StreamAck{.digest = 5});
   std::optional<ByteVector> reply_ = ack_;
-  core::AfterReply then_ = core::AfterReply::keep_open;
+  gossip::AfterReply then_ = gossip::AfterReply::keep_open;
 };
 
 TEST_F(InboundStreamsTest, AnswersOneQuestionAfterAnother) {
@@ -81,7 +81,7 @@ TEST_F(InboundStreamsTest, AnswersOneQuestionAfterAnother) {
 }
 
 TEST_F(InboundStreamsTest, ClosesAfterALastReplyThatArrives) {
-  then_ = core::AfterReply::close;
+  then_ = gossip::AfterReply::close;
   listen();
   RawPeer peer = connect();
   peer.say(ping_);

@@ -15,8 +15,8 @@ namespace rollcall::runtime {
 /// Threads: the loop's thread.
 class LinkHost {
  public:
-  virtual void on_link(const core::LinkNews& news) = 0;
-  virtual void on_link_datagram(core::LinkId id, const Address& from, Bytes datagram) = 0;
+  virtual void on_link(const gossip::LinkNews& news) = 0;
+  virtual void on_link_datagram(gossip::LinkId id, const Address& from, Bytes datagram) = 0;
 
  protected:
   ~LinkHost() = default;
@@ -30,8 +30,8 @@ struct LinkCounts {
   /// Packets that belong to no link.
   std::uint64_t strays = 0;
 
-  core::LinkId accept() {
-    return core::LinkId{std::to_underlying(core::LinkId::first_accepted) + accepted++};
+  gossip::LinkId accept() {
+    return gossip::LinkId{std::to_underlying(gossip::LinkId::first_accepted) + accepted++};
   }
 };
 
@@ -46,10 +46,10 @@ class LinkTransport {
   virtual ~LinkTransport() = default;
 
   /// False: this transport cannot be used now.
-  virtual bool open(core::LinkId id, const Address& to) = 0;
+  virtual bool open(gossip::LinkId id, const Address& to) = 0;
   /// Like close(), it ignores links that are not this transport's.
-  virtual void send(core::LinkId id, Bytes datagram) = 0;
-  virtual void close(core::LinkId id) = 0;
+  virtual void send(gossip::LinkId id, Bytes datagram) = 0;
+  virtual void close(gossip::LinkId id) = 0;
   virtual void close_all() = 0;
 };
 

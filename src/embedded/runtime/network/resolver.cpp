@@ -47,12 +47,12 @@ Resolved resolve_host(const HostPort& host_port) {
   addrinfo* list = nullptr;
   const int error = ::getaddrinfo(host_port.host.c_str(), nullptr, &hints, &list);
   if (error == EAI_NONAME || error == EAI_NODATA) {
-    return std::unexpected(core::ResolveError::not_found);
+    return std::unexpected(gossip::ResolveError::not_found);
   }
-  if (error != 0) return std::unexpected(core::ResolveError::failed);
+  if (error != 0) return std::unexpected(gossip::ResolveError::failed);
   std::vector<Address> addresses = addresses_of(list, host_port.port);
   ::freeaddrinfo(list);
-  if (addresses.empty()) return std::unexpected(core::ResolveError::not_found);
+  if (addresses.empty()) return std::unexpected(gossip::ResolveError::not_found);
   return addresses;
 }
 
@@ -81,7 +81,7 @@ Resolved resolve_service(const std::string& name) {
   // The C library reads a changed resolv.conf by itself only where no option is set by hand.
   res_init();
   std::vector<Address> addresses;
-  auto error = core::ResolveError::not_found;
+  auto error = gossip::ResolveError::not_found;
   for (const ServiceRecord& record : *records) {
     if (addresses.size() == Resolver::addresses_max) break;
     const Resolved found = resolve_target_now({record.target, record.port});
@@ -161,7 +161,7 @@ void Resolver::resolve(const HostPort& host_port, Done done) {
   resolve_locally(host_port, ticket);
   waiting.timer = std::make_unique<boost::asio::steady_timer>(io_, answer_time_max);
   waiting.timer->async_wait([bring = answerer(ticket)](const boost::system::error_code& error) {
-    if (!error) bring(std::unexpected(core::ResolveError::failed));
+    if (!error) bring(std::unexpected(gossip::ResolveError::failed));
   });
 }
 
@@ -192,13 +192,13 @@ void Resolver::resolve_by_dns(Ticket ticket) {
       line->worker.post([bring = answerer(ticket), look_up = look_up_,
                          weak = std::weak_ptr(at->second.name), waiting = line->waiting] {
         const auto name = weak.lock();
-        Resolved found = name ? look_up(*name) : std::unexpected(core::ResolveError::failed);
+        Resolved found = name ? look_up(*name) : std::unexpected(gossip::ResolveError::failed);
         --*waiting;
         bring(std::move(found));
       });
   if (has_room) return;
   --*line->waiting;
-  answerer(ticket)(std::unexpected(core::ResolveError::failed));
+  answerer(ticket)(std::unexpected(gossip::ResolveError::failed));
 }
 
 Resolver::Done Resolver::answerer(Ticket ticket) {

@@ -25,7 +25,7 @@
 namespace rollcall::runtime {
 
 /// The addresses of a name, each with the port given, or of SRV records, with theirs.
-using Resolved = std::expected<std::vector<Address>, core::ResolveError>;
+using Resolved = std::expected<std::vector<Address>, gossip::ResolveError>;
 
 /// Looks a name up and waits for it; a numeric host needs no look-up.
 Resolved resolve_now(const HostPort& host_port);

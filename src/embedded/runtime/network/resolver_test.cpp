@@ -28,7 +28,7 @@ TEST_F(ResolverTest, TakesNumbersAsTheyAre) {
   std::atomic<int> look_ups = 0;
   Resolver resolver(io_, [&](const HostPort&) -> Resolved {
     ++look_ups;
-    return std::unexpected(core::ResolveError::failed);
+    return std::unexpected(gossip::ResolveError::failed);
   });
 
   ASSERT_TRUE(resolve(resolver, {"127.0.0.1", 7420}));
@@ -50,12 +50,12 @@ TEST_F(ResolverTest, FindsLocalhost) {
 
 TEST_F(ResolverTest, SaysThatAHostIsNotKnown) {
   Resolver resolver(io_, [](const HostPort&) -> Resolved {
-    return std::unexpected(core::ResolveError::not_found);
+    return std::unexpected(gossip::ResolveError::not_found);
   });
 
   ASSERT_TRUE(resolve(resolver, {"nowhere.invalid", 7420}));
 
-  EXPECT_EQ(result_->error(), core::ResolveError::not_found);
+  EXPECT_EQ(result_->error(), gossip::ResolveError::not_found);
 }
 
 TEST_F(ResolverTest, RefusesMoreThanItsQueueHolds) {

@@ -18,7 +18,7 @@
 namespace rollcall::runtime {
 namespace {
 
-using core::ResolveError;
+using gossip::ResolveError;
 
 /// The longest message that TCP carries.
 constexpr std::size_t dns_answer_bytes_max = 65'535;

@@ -36,7 +36,7 @@ inline constexpr std::size_t service_records_max = 64;
 /// Errors: not_found when the name or the records do not exist; failed when the server could not
 ///         answer, or when the message is malformed.
 /// Source: RFC 1035, RFC 2782.
-std::expected<std::vector<ServiceRecord>, core::ResolveError> parse_service_answer(Bytes message);
+std::expected<std::vector<ServiceRecord>, gossip::ResolveError> parse_service_answer(Bytes message);
 
 /// The order in which the records are to be tried: the lower priority first; of one priority at
 /// random, those of more weight more often first.
@@ -46,7 +46,7 @@ void order_services(std::vector<ServiceRecord>& records, Prng& prng);
 
 /// Asks the system's name servers, or the one given, for the SRV records of a name, and waits: at
 /// most a few seconds.
-std::expected<std::vector<ServiceRecord>, core::ResolveError> look_up_services(
+std::expected<std::vector<ServiceRecord>, gossip::ResolveError> look_up_services(
     const std::string& name, const std::optional<Address>& server = {});
 
 }  // namespace rollcall::runtime

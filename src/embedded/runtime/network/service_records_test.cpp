@@ -20,7 +20,7 @@
 namespace rollcall::runtime {
 namespace {
 
-using core::ResolveError;
+using gossip::ResolveError;
 
 /// Writes DNS messages (RFC 1035, section 4).
 class MessageWriter {

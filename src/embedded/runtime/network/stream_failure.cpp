@@ -4,39 +4,39 @@
 
 namespace rollcall::runtime {
 
-core::ExchangeError exchange_error(StreamFailure failure) {
+gossip::ExchangeError exchange_error(StreamFailure failure) {
   switch (failure) {
     case StreamFailure::refused:
-      return core::ExchangeError::refused;
+      return gossip::ExchangeError::refused;
     case StreamFailure::reset:
     case StreamFailure::end_of_stream:
-      return core::ExchangeError::reset;
+      return gossip::ExchangeError::reset;
     case StreamFailure::timeout:
-      return core::ExchangeError::timeout;
+      return gossip::ExchangeError::timeout;
     case StreamFailure::malformed:
     case StreamFailure::wrong_version:
     case StreamFailure::too_long:
-      return core::ExchangeError::malformed;
+      return gossip::ExchangeError::malformed;
     case StreamFailure::foreign_key:
-      return core::ExchangeError::foreign_key;
+      return gossip::ExchangeError::foreign_key;
     case StreamFailure::unreachable:
     case StreamFailure::overloaded:
     case StreamFailure::other:
-      return core::ExchangeError::unreachable;
+      return gossip::ExchangeError::unreachable;
   }
-  return core::ExchangeError::unreachable;
+  return gossip::ExchangeError::unreachable;
 }
 
-core::CloseReason close_reason(StreamFailure failure) {
+gossip::CloseReason close_reason(StreamFailure failure) {
   switch (failure) {
     case StreamFailure::refused:
-      return core::CloseReason::refused;
+      return gossip::CloseReason::refused;
     case StreamFailure::reset:
-      return core::CloseReason::reset;
+      return gossip::CloseReason::reset;
     case StreamFailure::end_of_stream:
-      return core::CloseReason::end_of_stream;
+      return gossip::CloseReason::end_of_stream;
     case StreamFailure::timeout:
-      return core::CloseReason::timeout;
+      return gossip::CloseReason::timeout;
     case StreamFailure::unreachable:
     case StreamFailure::malformed:
     case StreamFailure::wrong_version:
@@ -44,9 +44,9 @@ core::CloseReason close_reason(StreamFailure failure) {
     case StreamFailure::overloaded:
     case StreamFailure::foreign_key:
     case StreamFailure::other:
-      return core::CloseReason::other;
+      return gossip::CloseReason::other;
   }
-  return core::CloseReason::other;
+  return gossip::CloseReason::other;
 }
 
 }  // namespace rollcall::runtime

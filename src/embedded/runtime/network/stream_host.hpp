@@ -40,8 +40,8 @@ struct LinkStream {
 /// Threads: the loop's thread.
 class ExchangeHost {
  public:
-  virtual void on_exchange_reply(core::ExchangeId id, Bytes frame) = 0;
-  virtual void on_exchange_failed(core::ExchangeId id, core::ExchangeError error) = 0;
+  virtual void on_exchange_reply(gossip::ExchangeId id, Bytes frame) = 0;
+  virtual void on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error) = 0;
 
   /// What streams are sealed with; null where they are open.
   [[nodiscard]] virtual std::shared_ptr<KeysInForce> keys() const { return nullptr; }
@@ -56,12 +56,12 @@ class ExchangeHost {
 /// Receives the events of all streams: the node loop, which passes them to the core.
 class StreamHost : public ExchangeHost {
  public:
-  virtual void on_watch_opened(core::WatchId id, Bytes frame) = 0;
-  virtual void on_watch_closed(core::WatchId id, core::CloseReason reason) = 0;
+  virtual void on_watch_opened(gossip::WatchId id, Bytes frame) = 0;
+  virtual void on_watch_closed(gossip::WatchId id, gossip::CloseReason reason) = 0;
 
-  virtual void on_request(core::StreamId id, const Address& from, Bytes frame) = 0;
+  virtual void on_request(gossip::StreamId id, const Address& from, Bytes frame) = 0;
   /// A stream on which on_request() was called has ended, not by our own wish.
-  virtual void on_stream_closed(core::StreamId id, core::CloseReason reason) = 0;
+  virtual void on_stream_closed(gossip::StreamId id, gossip::CloseReason reason) = 0;
   /// A stream was refused before the core saw a frame of it.
   virtual void on_stream_refused(wire::RefusalCode code) = 0;
 

@@ -9,45 +9,45 @@
 
 namespace rollcall::runtime {
 
-bool TcpLinks::open(core::LinkId id, const Address& to) {
+bool TcpLinks::open(gossip::LinkId id, const Address& to) {
   const auto stream = std::make_shared<FrameStream>(io_, budget_);
   Link& link = links_[id] = {.stream = stream, .peer = to, .is_busy = true};
   wire::encode_frame(setup_.streams.envelope(),
                      wire::LinkHello{to_text(setup_.node.config().advertise)}, link.queued);
   stream->obey(setup_.streams.faults(), to);
   stream->seal(setup_.streams.keys(), to);
-  stream->expire_after(core::OpenLink::delay_max, [this, id] { end(id); });
+  stream->expire_after(gossip::OpenLink::delay_max, [this, id] { end(id); });
   stream->connect(setup_.from, to, [this, id](std::optional<StreamFailure> failure) {
-    if (failure == StreamFailure::refused) return end(id, core::LinkNews::What::refused);
+    if (failure == StreamFailure::refused) return end(id, gossip::LinkNews::What::refused);
     failure ? end(id) : begin(id);
   });
   return true;
 }
 
 void TcpLinks::accept(const LinkStream& accepted) {
-  const core::LinkId id = setup_.counts.accept();
+  const gossip::LinkId id = setup_.counts.accept();
   accepted.stream->charge_to(budget_);
   accepted.stream->obey(setup_.streams.faults(), accepted.peer);
   links_[id] = {.stream = accepted.stream, .peer = accepted.peer};
   begin(id);
-  setup_.host.on_link({id, core::LinkNews::What::accepted, accepted.peer, accepted.source});
+  setup_.host.on_link({id, gossip::LinkNews::What::accepted, accepted.peer, accepted.source});
 }
 
-void TcpLinks::begin(core::LinkId id) {
+void TcpLinks::begin(gossip::LinkId id) {
   FrameStream& stream = *links_.at(id).stream;
   stream.limit_frames(wire::frame_head_bytes + DatagramBatch::datagram_bytes);
-  stream.limit_backlog(queued_bytes_max, core::OpenLink::delay_max);
+  stream.limit_backlog(queued_bytes_max, gossip::OpenLink::delay_max);
   write(id);
   read(id);
 }
 
-void TcpLinks::read(core::LinkId id) {
+void TcpLinks::read(gossip::LinkId id) {
   links_.at(id).stream->read([this, id](auto frame) { on_frame(id, frame); });
 }
 
-void TcpLinks::on_frame(core::LinkId id, std::expected<Bytes, StreamFailure> frame) {
+void TcpLinks::on_frame(gossip::LinkId id, std::expected<Bytes, StreamFailure> frame) {
   if (!frame) {
-    if (exchange_error(frame.error()) == core::ExchangeError::malformed) ++setup_.counts.refused;
+    if (exchange_error(frame.error()) == gossip::ExchangeError::malformed) ++setup_.counts.refused;
     return end(id);
   }
   const auto message = wire::decode_frame_body(frame->subspan(wire::frame_head_bytes));
@@ -61,7 +61,7 @@ void TcpLinks::on_frame(core::LinkId id, std::expected<Bytes, StreamFailure> fra
   if (links_.contains(id)) read(id);
 }
 
-void TcpLinks::send(core::LinkId id, Bytes datagram) {
+void TcpLinks::send(gossip::LinkId id, Bytes datagram) {
   const auto at = links_.find(id);
   if (at == links_.end()) return;
   Link& link = at->second;
@@ -73,21 +73,21 @@ void TcpLinks::send(core::LinkId id, Bytes datagram) {
   if (!link.is_busy) write(id);
 }
 
-void TcpLinks::write(core::LinkId id) {
+void TcpLinks::write(gossip::LinkId id) {
   Link& link = links_.at(id);
   link.is_busy = !link.queued.empty();
   if (!link.is_busy) return link.stream->no_deadline();
-  link.stream->expire_after(core::OpenLink::delay_max, [this, id] { end(id); });
+  link.stream->expire_after(gossip::OpenLink::delay_max, [this, id] { end(id); });
   link.stream->write(std::exchange(link.queued, {}),
                      [this, id](auto failure) { failure ? end(id) : write(id); });
 }
 
-void TcpLinks::end(core::LinkId id, core::LinkNews::What what) {
+void TcpLinks::end(gossip::LinkId id, gossip::LinkNews::What what) {
   close(id);
   setup_.host.on_link({id, what});
 }
 
-void TcpLinks::close(core::LinkId id) {
+void TcpLinks::close(gossip::LinkId id) {
   if (const auto ended = links_.extract(id)) ended.mapped().stream->close();
 }
 

@@ -19,7 +19,7 @@ class TcpLinks final : public LinkTransport {
  public:
   struct Setup {
     LocalEnd from;
-    const core::Node& node;
+    const gossip::Node& node;
     StreamHost& streams;
     LinkHost& host;
     LinkCounts& counts;
@@ -30,11 +30,11 @@ class TcpLinks final : public LinkTransport {
   TcpLinks(const TcpLinks&) = delete;
   TcpLinks& operator=(const TcpLinks&) = delete;
 
-  bool open(core::LinkId id, const Address& to) override;
+  bool open(gossip::LinkId id, const Address& to) override;
   /// Takes over a stream whose link-hello has been read.
   void accept(const LinkStream& accepted);
-  void send(core::LinkId id, Bytes datagram) override;
-  void close(core::LinkId id) override;
+  void send(gossip::LinkId id, Bytes datagram) override;
+  void close(gossip::LinkId id) override;
   void close_all() override;
 
  private:
@@ -46,17 +46,17 @@ class TcpLinks final : public LinkTransport {
     bool is_busy = false;
   };
 
-  void begin(core::LinkId id);
-  void read(core::LinkId id);
-  void on_frame(core::LinkId id, std::expected<Bytes, StreamFailure> frame);
-  void write(core::LinkId id);
-  void end(core::LinkId id, core::LinkNews::What what = core::LinkNews::What::ended);
+  void begin(gossip::LinkId id);
+  void read(gossip::LinkId id);
+  void on_frame(gossip::LinkId id, std::expected<Bytes, StreamFailure> frame);
+  void write(gossip::LinkId id);
+  void end(gossip::LinkId id, gossip::LinkNews::What what = gossip::LinkNews::What::ended);
 
   boost::asio::io_context& io_;
   Setup setup_;
   /// Room for one frame on each of the links that the core allows.
   ByteBudget budget_{std::size_t{1} << 20U};
-  std::map<core::LinkId, Link> links_;
+  std::map<gossip::LinkId, Link> links_;
 };
 
 }  // namespace rollcall::runtime

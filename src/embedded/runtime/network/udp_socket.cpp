@@ -13,8 +13,8 @@ namespace rollcall::runtime {
 namespace {
 
 /// What an error for a datagram proves about the address it was sent to.
-core::Unreachable unreachable_kind(int error) {
-  return error == ECONNREFUSED ? core::Unreachable::port : core::Unreachable::network;
+gossip::Unreachable unreachable_kind(int error) {
+  return error == ECONNREFUSED ? gossip::Unreachable::port : gossip::Unreachable::network;
 }
 
 /// Reports kept between two calls of take_reports(). A flood of errors says nothing new.
@@ -104,7 +104,7 @@ Bytes UdpSocket::received(std::size_t i) const {
 void UdpSocket::send(const Address& to, Bytes bytes) {
   if (!can_reach(family_, to) || to.port == 0) {
     flush();  // this call does not fill the batch, yet its caller reuses a buffer for it
-    report(to, core::Unreachable::network);
+    report(to, gossip::Unreachable::network);
     return;
   }
   if (queued_ == DatagramBatch::size_max) flush();
@@ -176,7 +176,7 @@ bool UdpSocket::read_one_error() {
   return true;
 }
 
-void UdpSocket::report(const Address& to, core::Unreachable what) {
+void UdpSocket::report(const Address& to, gossip::Unreachable what) {
   if (reports_.size() < reports_max) reports_.push_back({to, what});
 }
 

@@ -27,7 +27,7 @@ namespace rollcall::runtime {
 /// What the network said about datagrams sent to an address.
 struct UnreachableReport {
   Address to;
-  core::Unreachable what{};
+  gossip::Unreachable what{};
 };
 
 /// One UDP socket that receives and sends in batches.
@@ -118,7 +118,7 @@ class UdpSocket {
   std::size_t on_send_error(std::size_t at, int error);
   void read_error_queue();
   bool read_one_error();
-  void report(const Address& to, core::Unreachable what);
+  void report(const Address& to, gossip::Unreachable what);
 
   /// A control message that names the local address to send from; empty if there is none.
   struct Source {

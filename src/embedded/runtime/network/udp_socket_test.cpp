@@ -129,7 +129,7 @@ TEST_F(UdpSocketTest, ReportsAPortOnWhichNothingListens) {
   const auto reports = a.socket.take_reports();
   ASSERT_EQ(reports.size(), 1U);
   EXPECT_EQ(reports.front().to, nobody);
-  EXPECT_EQ(reports.front().what, core::Unreachable::port);
+  EXPECT_EQ(reports.front().what, gossip::Unreachable::port);
 }
 
 TEST_F(UdpSocketTest, WakesForAReportAlone) {
@@ -173,11 +173,12 @@ TEST_F(UdpSocketTest, ReportsWhatTheSystemRefusesToSend) {
   }
   a.socket.flush();
 
-  std::map<Address, core::Unreachable> told;
+  std::map<Address, gossip::Unreachable> told;
   for (const auto& report : a.socket.take_reports()) told[report.to] = report.what;
-  EXPECT_EQ(told, (std::map<Address, core::Unreachable>{{no_port, core::Unreachable::network},
-                                                        {other_family, core::Unreachable::network},
-                                                        {broadcast, core::Unreachable::network}}));
+  EXPECT_EQ(told,
+            (std::map<Address, gossip::Unreachable>{{no_port, gossip::Unreachable::network},
+                                                    {other_family, gossip::Unreachable::network},
+                                                    {broadcast, gossip::Unreachable::network}}));
 }
 
 TEST_F(UdpSocketTest, RefusesADatagramThatIsTooLong) {
@@ -248,7 +249,7 @@ TEST_F(UdpSocketTest, ReachesBothKindsFromADualStackSocket) {
     ASSERT_TRUE(await_reports(socket));
     const auto reports = socket.take_reports();
     EXPECT_EQ(reports.front().to, nobody);
-    EXPECT_EQ(reports.front().what, core::Unreachable::port);
+    EXPECT_EQ(reports.front().what, gossip::Unreachable::port);
   }
 }
 

@@ -20,13 +20,13 @@ Watches::Watches(boost::asio::io_context& io, const LocalEnd& from, StreamHost& 
       host_(host),
       budget_{greeting_bytes_max} {}
 
-void Watches::open(core::WatchId id, const Address& to, Bytes frame, Duration timeout) {
+void Watches::open(gossip::WatchId id, const Address& to, Bytes frame, Duration timeout) {
   if (streams_.size() >= watches_max || streams_.contains(id)) return fail_later(id);
   auto stream = std::make_shared<FrameStream>(io_, budget_);
   streams_.emplace(id, stream);
   stream->obey(host_.faults(), to);
   stream->seal(host_.keys(), to);
-  stream->expire_after(timeout, [this, id] { fail(id, core::CloseReason::timeout); });
+  stream->expire_after(timeout, [this, id] { fail(id, gossip::CloseReason::timeout); });
   stream->connect(
       from_, to,
       [this, id, greeting = ByteVector(frame.begin(), frame.end())](auto failure) mutable {
@@ -35,21 +35,21 @@ void Watches::open(core::WatchId id, const Address& to, Bytes frame, Duration ti
       });
 }
 
-void Watches::greet(core::WatchId id, ByteVector frame) {
+void Watches::greet(gossip::WatchId id, ByteVector frame) {
   streams_.at(id)->write(std::move(frame), [this, id](auto failure) {
     if (failure) return fail(id, close_reason(*failure));
     await_greeting(id);
   });
 }
 
-void Watches::await_greeting(core::WatchId id) {
+void Watches::await_greeting(gossip::WatchId id) {
   streams_.at(id)->read([this, id](std::expected<Bytes, StreamFailure> frame) {
     if (!frame) return fail(id, close_reason(frame.error()));
     on_opened(id, *frame);
   });
 }
 
-void Watches::on_opened(core::WatchId id, Bytes frame) {
+void Watches::on_opened(gossip::WatchId id, Bytes frame) {
   const std::shared_ptr<FrameStream> stream = streams_.at(id);
   stream->no_deadline();
   stream->detect_dead_host();
@@ -59,18 +59,18 @@ void Watches::on_opened(core::WatchId id, Bytes frame) {
       [this, id](auto failure) { fail(id, close_reason(failure.value_or(StreamFailure::other))); });
 }
 
-void Watches::fail(core::WatchId id, core::CloseReason reason) {
+void Watches::fail(gossip::WatchId id, gossip::CloseReason reason) {
   close(id);
   host_.on_watch_closed(id, reason);
 }
 
-void Watches::fail_later(core::WatchId id) {
+void Watches::fail_later(gossip::WatchId id) {
   boost::asio::post(io_, [this, alive = alive_, id] {
-    if (*alive) host_.on_watch_closed(id, core::CloseReason::other);
+    if (*alive) host_.on_watch_closed(id, gossip::CloseReason::other);
   });
 }
 
-void Watches::close(core::WatchId id) {
+void Watches::close(gossip::WatchId id) {
   if (const auto ended = streams_.extract(id)) ended.mapped()->close();
 }
 

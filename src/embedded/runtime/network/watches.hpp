@@ -32,23 +32,23 @@ class Watches {
   Watches& operator=(const Watches&) = delete;
 
   /// The timeout is for opening: connect, frame out, frame back.
-  void open(core::WatchId id, const Address& to, Bytes frame, Duration timeout);
-  void close(core::WatchId id);
+  void open(gossip::WatchId id, const Address& to, Bytes frame, Duration timeout);
+  void close(gossip::WatchId id);
   void close_all();
   [[nodiscard]] std::size_t size() const { return streams_.size(); }
 
  private:
-  void greet(core::WatchId id, ByteVector frame);
-  void await_greeting(core::WatchId id);
-  void on_opened(core::WatchId id, Bytes frame);
-  void fail(core::WatchId id, core::CloseReason reason);
-  void fail_later(core::WatchId id);
+  void greet(gossip::WatchId id, ByteVector frame);
+  void await_greeting(gossip::WatchId id);
+  void on_opened(gossip::WatchId id, Bytes frame);
+  void fail(gossip::WatchId id, gossip::CloseReason reason);
+  void fail_later(gossip::WatchId id);
 
   boost::asio::io_context& io_;
   LocalEnd from_;
   StreamHost& host_;
   ByteBudget budget_;
-  std::map<core::WatchId, std::shared_ptr<FrameStream>> streams_;
+  std::map<gossip::WatchId, std::shared_ptr<FrameStream>> streams_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 };

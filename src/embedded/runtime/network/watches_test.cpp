@@ -10,7 +10,7 @@ namespace {
 class WatchesTest : public testing::Test {
  protected:
   void open(const Address& to, Duration timeout = 10s) {
-    watches_.open(core::WatchId{1}, to, frame_of(wire::Watch{.target = {3, 4}}), timeout);
+    watches_.open(gossip::WatchId{1}, to, frame_of(wire::Watch{.target = {3, 4}}), timeout);
   }
   testing::AssertionResult until_reported(std::string_view line) {
     return run_until(io_, [&] { return host_.saw(line); });
@@ -95,7 +95,7 @@ TEST_F(WatchesTest, TellsThatThePeerIsNoMember) {
 TEST_F(WatchesTest, SaysNothingOfAWatchThatWasClosed) {
   RawPeer peer = open_and_accept();
 
-  watches_.close(core::WatchId{1});
+  watches_.close(gossip::WatchId{1});
 
   ASSERT_TRUE(run_until(io_, [&] { return peer.is_ended(); }));
   EXPECT_EQ(host_.lines, "watch 1 open\n");
@@ -103,7 +103,7 @@ TEST_F(WatchesTest, SaysNothingOfAWatchThatWasClosed) {
 
 TEST_F(WatchesTest, RefusesMoreThanItsLimit) {
   for (std::uint64_t i = 1; i <= Watches::watches_max + 1; ++i) {
-    watches_.open(core::WatchId{i}, peer_.address, greeting_, 10s);
+    watches_.open(gossip::WatchId{i}, peer_.address, greeting_, 10s);
   }
 
   ASSERT_TRUE(

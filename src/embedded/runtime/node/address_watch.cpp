@@ -16,16 +16,17 @@
 namespace rollcall::runtime {
 namespace {
 
-core::HostNetwork state_among(const AddressWatch::Addresses& all, const Address& address) {
+gossip::HostNetwork state_among(const AddressWatch::Addresses& all, const Address& address) {
   if (address.is_loopback()) return {};
   const auto found = all.find(address);
-  return found == all.end() ? core::HostNetwork{core::HostNetwork::Own::missing} : found->second;
+  return found == all.end() ? gossip::HostNetwork{gossip::HostNetwork::Own::missing}
+                            : found->second;
 }
 
 }  // namespace
 
 AddressWatch::Addresses host_addresses(std::uint16_t port) {
-  using Own = core::HostNetwork::Own;
+  using Own = gossip::HostNetwork::Own;
   ifaddrs* list = nullptr;
   if (::getifaddrs(&list) != 0) return {};
   AddressWatch::Addresses all;
@@ -40,7 +41,7 @@ AddressWatch::Addresses host_addresses(std::uint16_t port) {
   return all;
 }
 
-AddressWatch::AddressWatch(boost::asio::io_context& io, const core::Node& node, Setup setup)
+AddressWatch::AddressWatch(boost::asio::io_context& io, const gossip::Node& node, Setup setup)
     : node_(node),
       setup_(std::move(setup)),
       advertised_(node.config().advertise),
@@ -95,8 +96,8 @@ void AddressWatch::look() {
   wait();
   const Addresses all = host_addresses(advertised_.port);
   if (all.empty()) return;
-  constexpr auto up = core::HostNetwork::Own::up;
-  core::HostNetwork host = state_among(all, advertised_);
+  constexpr auto up = gossip::HostNetwork::Own::up;
+  gossip::HostNetwork host = state_among(all, advertised_);
   if (setup_.chooses) host.choice = choose();
   // Silence alone must not move a host with two networks to the one that was passed over.
   const bool was_passed_over = host.choice && state_among(when_chosen_, *host.choice).own == up;
@@ -111,9 +112,9 @@ std::optional<Address> AddressWatch::choose() const {
   const auto add = [&](const Address& peer) {
     if (peers.size() < asked_max && peer.ip != advertised_.ip) peers.push_back(peer);
   };
-  const core::MemberTable& members = node_.members();
-  for (const core::Slot slot : members.live()) add(members.at(slot).address);
-  for (const core::Slot slot : members.failed()) add(members.at(slot).address);
+  const gossip::MemberTable& members = node_.members();
+  for (const gossip::Slot slot : members.live()) add(members.at(slot).address);
+  for (const gossip::Slot slot : members.failed()) add(members.at(slot).address);
   for (const HostPort& seed : setup_.seeds) {
     if (const auto numeric = parse_address(to_text(seed))) add(*numeric);
   }

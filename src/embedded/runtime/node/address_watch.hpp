@@ -25,18 +25,18 @@ class AddressWatch : public std::enable_shared_from_this<AddressWatch> {
   /// DHCP removes an address, adds one and adds a route, one after the other.
   static constexpr Duration settle_time = std::chrono::milliseconds(250);
 
-  using Addresses = std::map<Address, core::HostNetwork>;
+  using Addresses = std::map<Address, gossip::HostNetwork>;
 
   struct Setup {
     LocalEnd local;
     bool chooses = false;
     std::vector<HostPort> seeds;
     std::vector<Address> saved_peers;
-    std::function<void(core::HostNetwork)> tell;
+    std::function<void(gossip::HostNetwork)> tell;
   };
 
   /// The node must live until stop().
-  AddressWatch(boost::asio::io_context& io, const core::Node& node, Setup setup);
+  AddressWatch(boost::asio::io_context& io, const gossip::Node& node, Setup setup);
 
   /// Fails if netlink is forbidden. The member then runs without following its addresses.
   [[nodiscard]] std::error_code start();
@@ -50,7 +50,7 @@ class AddressWatch : public std::enable_shared_from_this<AddressWatch> {
   void look();
   [[nodiscard]] std::optional<Address> choose() const;
 
-  const core::Node& node_;
+  const gossip::Node& node_;
   Setup setup_;
   Address advertised_;
   Addresses when_chosen_;

@@ -8,7 +8,7 @@
 
 namespace rollcall::runtime {
 
-DatagramPort::DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup)
+DatagramPort::DatagramPort(Loop::Impl& loop, const gossip::Node& node, Setup setup)
     : family_(setup.sockets.family),
       faults_(setup.faults),
       keys_(std::move(setup.keys)),
@@ -32,19 +32,19 @@ DatagramPort::DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup
                                      setup.sockets.address);
 }
 
-void DatagramPort::send(const Address& to, Bytes datagram, core::LinkId link) {
+void DatagramPort::send(const Address& to, Bytes datagram, gossip::LinkId link) {
   if (!has_faults()) return enqueue(to, datagram, link);
   // What was held back does not stay in place.
   faults_->pass(Way::out, to, datagram,
                 [this, link](const Address& peer, Bytes bytes) { send_now(peer, bytes, link); });
 }
 
-void DatagramPort::send_now(const Address& to, Bytes datagram, core::LinkId link) {
+void DatagramPort::send_now(const Address& to, Bytes datagram, gossip::LinkId link) {
   enqueue(to, datagram, link);
   udp_.flush();
 }
 
-void DatagramPort::enqueue(const Address& to, Bytes datagram, core::LinkId link) {
+void DatagramPort::enqueue(const Address& to, Bytes datagram, gossip::LinkId link) {
   messages_.add(MessageTally::Way::out, datagram);
   transmit(to, sealed_ ? sealed_->seal(to, datagram) : datagram, link);
   if (const auto ping = sealed_ ? sealed_->ping_for_next_life(to, datagram) : std::nullopt) {
@@ -52,19 +52,19 @@ void DatagramPort::enqueue(const Address& to, Bytes datagram, core::LinkId link)
   }
 }
 
-void DatagramPort::transmit(const Address& to, Bytes sealed, core::LinkId link) {
-  if (link == core::LinkId::none) return udp_.send(to, sealed);
+void DatagramPort::transmit(const Address& to, Bytes sealed, gossip::LinkId link) {
+  if (link == gossip::LinkId::none) return udp_.send(to, sealed);
   udp_.flush();  // or sealing for links could overwrite what waits in its batch
   for (LinkTransport* const transport : transports_) transport->send(link, sealed);
 }
 
-void DatagramPort::open_link(const core::OpenLink& link) {
+void DatagramPort::open_link(const gossip::OpenLink& link) {
   // If the last key has been removed, TCP stands in for QUIC.
   if (link.transport == Transport::quic && quic_->open(link.id, link.to)) return;
   tcp_.open(link.id, link.to);
 }
 
-void DatagramPort::close_link(core::LinkId id) {
+void DatagramPort::close_link(gossip::LinkId id) {
   for (LinkTransport* const transport : transports_) transport->close(id);
 }
 

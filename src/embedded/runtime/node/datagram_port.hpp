@@ -36,12 +36,12 @@ class DatagramPort {
     LinkHost& links;
   };
 
-  DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup);
+  DatagramPort(Loop::Impl& loop, const gossip::Node& node, Setup setup);
 
   /// The bytes must stay in place until flush().
-  void send(const Address& to, Bytes datagram, core::LinkId link);
+  void send(const Address& to, Bytes datagram, gossip::LinkId link);
   /// Past the faults, and at once.
-  void send_now(const Address& to, Bytes datagram, core::LinkId link);
+  void send_now(const Address& to, Bytes datagram, gossip::LinkId link);
   /// To the LAN. False: it could not be sent, although the last one could.
   [[nodiscard]] bool cast(Bytes datagram);
   void flush();
@@ -58,13 +58,13 @@ class DatagramPort {
     has_faults() ? faults_->pass(Way::in, from, *plain, counted) : counted(from, *plain);
   }
 
-  void open_link(const core::OpenLink& link);
+  void open_link(const gossip::OpenLink& link);
   void accept_link(const LinkStream& stream) { tcp_.accept(stream); }
   /// True: what UDP has brought is a QUIC packet, and has been handled.
   bool take_quic(const Address& from, Bytes packet) {
     return quic_ && quic_->receive(from, packet);
   }
-  void close_link(core::LinkId id);
+  void close_link(gossip::LinkId id);
   [[nodiscard]] const LinkCounts& link_counts() const { return link_counts_; }
 
   void use_keys(SharedKeys keys);
@@ -81,8 +81,8 @@ class DatagramPort {
 
  private:
   [[nodiscard]] bool has_faults() const { return faults_ != nullptr && faults_->any(); }
-  void enqueue(const Address& to, Bytes datagram, core::LinkId link);
-  void transmit(const Address& to, Bytes sealed, core::LinkId link);
+  void enqueue(const Address& to, Bytes datagram, gossip::LinkId link);
+  void transmit(const Address& to, Bytes sealed, gossip::LinkId link);
 
   Family family_;
   FaultLayer* faults_;

@@ -92,7 +92,7 @@ std::string events_json(const EventLog& log, WallClock::time_point since) {
 /// "time_us","type","member","id"}]}
 std::string report_json(const NoticeBoard& board, std::chrono::seconds back) {
   const StatusNumbers numbers = board.numbers();
-  const core::Counters& counters = numbers.counters;
+  const gossip::Counters& counters = numbers.counters;
   const auto now = WallClock::now();
   std::string json = "{";
   add_field(json, "time_us", unix_microseconds(now));

@@ -22,7 +22,7 @@ class MemberServices {
  public:
   struct Source {
     /// Null: it has none.
-    const core::FactList* facts = nullptr;
+    const gossip::FactList* facts = nullptr;
     LifeId life = {};
     bool is_unreachable = false;
     /// For this member itself, whose facts do not show all.

@@ -22,7 +22,7 @@ class MemberServicesTest : public testing::Test {
   }
   void follow() { services_.follow({.facts = &facts_}); }
 
-  core::FactList facts_{3, true};
+  gossip::FactList facts_{3, true};
   member::Services model_;
   MemberServices services_;
 };

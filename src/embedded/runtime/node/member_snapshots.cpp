@@ -29,25 +29,25 @@ MemberState member_state_of(wire::State state) {
 }
 
 /// The state that an event leaves its member in; nothing if the event does not say.
-std::optional<MemberState> state_after(core::EventKind kind) {
+std::optional<MemberState> state_after(gossip::EventKind kind) {
   switch (kind) {
-    case core::EventKind::member_join:
-    case core::EventKind::member_alive:
+    case gossip::EventKind::member_join:
+    case gossip::EventKind::member_alive:
       return MemberState::alive;
-    case core::EventKind::member_suspect:
+    case gossip::EventKind::member_suspect:
       return MemberState::suspect;
-    case core::EventKind::member_failed:
+    case gossip::EventKind::member_failed:
       return MemberState::failed;
-    case core::EventKind::member_leave:
+    case gossip::EventKind::member_leave:
       return MemberState::left;
-    case core::EventKind::member_update:
-    case core::EventKind::member_reap:
-    case core::EventKind::name_conflict:
-    case core::EventKind::protocol_warning:
-    case core::EventKind::protocol_changed:
-    case core::EventKind::view:
-    case core::EventKind::leader_changed:
-    case core::EventKind::user_event:
+    case gossip::EventKind::member_update:
+    case gossip::EventKind::member_reap:
+    case gossip::EventKind::name_conflict:
+    case gossip::EventKind::protocol_warning:
+    case gossip::EventKind::protocol_changed:
+    case gossip::EventKind::view:
+    case gossip::EventKind::leader_changed:
+    case gossip::EventKind::user_event:
       return std::nullopt;
   }
   return std::nullopt;
@@ -60,9 +60,9 @@ std::chrono::system_clock::time_point wall_time(Instant moment, Clocks clocks) {
 
 }  // namespace
 
-Member to_member(const core::MemberTable& table, core::Slot slot,
+Member to_member(const gossip::MemberTable& table, gossip::Slot slot,
                  std::chrono::system_clock::time_point since) {
-  const core::Record& record = table.at(slot);
+  const gossip::Record& record = table.at(slot);
   Member member;
   member.name = record.name;
   member.id = to_text(record.life.id);
@@ -75,19 +75,19 @@ Member to_member(const core::MemberTable& table, core::Slot slot,
     member.version = versions.software;
     member.protocol = versions.latest;
   }
-  member.has_identity = core::proof_of(record).has_value();
+  member.has_identity = gossip::proof_of(record).has_value();
   member.is_short_lived = member::is_short_lived(record.tags);
-  member.tags = core::user_tags_of(table, slot);
+  member.tags = gossip::user_tags_of(table, slot);
   if (record.rtt > Duration::zero()) member.rtt = record.rtt;
   member.coordinates = member::coordinates_of(table, slot);
   if (member.coordinates == Coordinates{}) member.coordinates.reset();
   return member;
 }
 
-MemberServices* MemberSnapshots::services(const core::MemberTable& table, core::Slot slot) {
-  const core::Record& record = table.at(slot);
+MemberServices* MemberSnapshots::services(const gossip::MemberTable& table, gossip::Slot slot) {
+  const gossip::Record& record = table.at(slot);
   MemberServices::Source source{
-      .facts = table.facts().find(slot, static_cast<std::uint8_t>(core::Topic::services)),
+      .facts = table.facts().find(slot, static_cast<std::uint8_t>(gossip::Topic::services)),
       .life = record.life.id,
       .is_unreachable = long_suspects_ != nullptr && long_suspects_->contains(slot),
       .own = record.name == self_ ? &own_services_ : nullptr};
@@ -97,7 +97,7 @@ MemberServices* MemberSnapshots::services(const core::MemberTable& table, core::
   }
   auto offered = services_.find(record.name);
   if (offered == services_.end()) {
-    const std::size_t index = core::index_of(slot);
+    const std::size_t index = gossip::index_of(slot);
     const Member* const last = index < entries_.size() ? entries_[index].member.get() : nullptr;
     if (last != nullptr && last->name == record.name && !last->services.empty()) {
       offered = services_.try_emplace(record.name, entries_[index].services, last->services).first;
@@ -111,7 +111,7 @@ MemberServices* MemberSnapshots::services(const core::MemberTable& table, core::
   return &offered->second;
 }
 
-Member MemberSnapshots::make(const core::MemberTable& table, core::Slot slot,
+Member MemberSnapshots::make(const gossip::MemberTable& table, gossip::Slot slot,
                              std::chrono::system_clock::time_point since) {
   Member member = to_member(table, slot, since);
   member.is_restarting = is_restarting(slot);
@@ -119,14 +119,14 @@ Member MemberSnapshots::make(const core::MemberTable& table, core::Slot slot,
   return member;
 }
 
-void MemberSnapshots::update(const core::MemberTable& table, std::span<const core::Slot> changed,
-                             Clocks clocks) {
+void MemberSnapshots::update(const gossip::MemberTable& table,
+                             std::span<const gossip::Slot> changed, Clocks clocks) {
   remove_gone(table, changed);
   const std::size_t sorted = order_.size();
-  for (const core::Slot slot : changed) {
+  for (const gossip::Slot slot : changed) {
     if (!table.is_used(slot)) continue;
-    const core::Record& record = table.at(slot);
-    Entry& entry = entries_[core::index_of(slot)];
+    const gossip::Record& record = table.at(slot);
+    Entry& entry = entries_[gossip::index_of(slot)];
     // A state that goes on is told alike each time.
     const bool goes_on = entry.member != nullptr && entry.since == record.since;
     const auto since = goes_on ? entry.member->since : wall_time(record.since, clocks);
@@ -145,11 +145,11 @@ void MemberSnapshots::update(const core::MemberTable& table, std::span<const cor
 }
 
 /// Forgets the members whose slot is empty or has a tenant of another name.
-void MemberSnapshots::remove_gone(const core::MemberTable& table,
-                                  std::span<const core::Slot> changed) {
+void MemberSnapshots::remove_gone(const gossip::MemberTable& table,
+                                  std::span<const gossip::Slot> changed) {
   bool is_any_gone = false;
-  for (const core::Slot slot : changed) {
-    const std::size_t index = core::index_of(slot);
+  for (const gossip::Slot slot : changed) {
+    const std::size_t index = gossip::index_of(slot);
     if (index >= entries_.size()) entries_.resize(index + 1);
     Entry& entry = entries_[index];
     if (entry.member == nullptr) continue;
@@ -159,24 +159,25 @@ void MemberSnapshots::remove_gone(const core::MemberTable& table,
     is_any_gone = true;
   }
   if (!is_any_gone) return;
-  std::erase_if(
-      order_, [this](core::Slot slot) { return entries_[core::index_of(slot)].member == nullptr; });
+  std::erase_if(order_, [this](gossip::Slot slot) {
+    return entries_[gossip::index_of(slot)].member == nullptr;
+  });
 }
 
 /// Merges the slots added behind the sorted ones into their places.
 void MemberSnapshots::sort_in_added(std::size_t sorted) {
   if (order_.size() == sorted) return;
-  const auto by_name = [this](core::Slot a, core::Slot b) { return name_at(a) < name_at(b); };
+  const auto by_name = [this](gossip::Slot a, gossip::Slot b) { return name_at(a) < name_at(b); };
   const auto middle = order_.begin() + static_cast<std::ptrdiff_t>(sorted);
   std::sort(middle, order_.end(), by_name);
-  std::vector<core::Slot> merged(order_.size());
+  std::vector<gossip::Slot> merged(order_.size());
   std::merge(order_.begin(), middle, middle, order_.end(), merged.begin(), by_name);
   order_ = std::move(merged);
 }
 
 void MemberSnapshots::shift(std::chrono::system_clock::duration step) {
-  for (const core::Slot slot : order_) {
-    Entry& entry = entries_[core::index_of(slot)];
+  for (const gossip::Slot slot : order_) {
+    Entry& entry = entries_[gossip::index_of(slot)];
     Member member = *entry.member;
     member.since += step;
     entry.member = std::make_shared<const Member>(std::move(member));
@@ -186,22 +187,23 @@ void MemberSnapshots::shift(std::chrono::system_clock::duration step) {
 MemberList MemberSnapshots::list() const {
   auto storage = std::make_shared<MemberList::Storage>();
   storage->reserve(order_.size());
-  for (const core::Slot slot : order_) storage->push_back(entries_[core::index_of(slot)].member);
+  for (const gossip::Slot slot : order_)
+    storage->push_back(entries_[gossip::index_of(slot)].member);
   return {self_, std::move(storage)};
 }
 
-const std::string& MemberSnapshots::name_at(core::Slot slot) const {
-  return entries_[core::index_of(slot)].member->name;
+const std::string& MemberSnapshots::name_at(gossip::Slot slot) const {
+  return entries_[gossip::index_of(slot)].member->name;
 }
 
 std::shared_ptr<const Member> MemberSnapshots::find(std::string_view name) const {
   const auto at = std::ranges::lower_bound(
-      order_, name, {}, [this](core::Slot slot) -> std::string_view { return name_at(slot); });
+      order_, name, {}, [this](gossip::Slot slot) -> std::string_view { return name_at(slot); });
   if (at == order_.end() || name_at(*at) != name) return nullptr;
-  return entries_[core::index_of(*at)].member;
+  return entries_[gossip::index_of(*at)].member;
 }
 
-Member MemberSnapshots::describe(const core::Publish& event, const core::MemberTable& table,
+Member MemberSnapshots::describe(const gossip::Publish& event, const gossip::MemberTable& table,
                                  Clocks clocks) {
   Member member;
   const auto slot = table.find(event.name);
@@ -232,9 +234,9 @@ bool differ(const Member& one, const Member& other) {
          one.version != other.version;
 }
 
-std::vector<Steadiness> steadiness_of_members(const core::Node& node, Clocks clocks) {
+std::vector<Steadiness> steadiness_of_members(const gossip::Node& node, Clocks clocks) {
   std::vector<Steadiness> list;
-  for (const core::Steadiness& one : node.unsteady()) {
+  for (const gossip::Steadiness& one : node.unsteady()) {
     const Instant since = node.members().at(one.slot).since;
     list.push_back({.member = to_member(node.members(), one.slot, wall_time(since, clocks)),
                     .penalty = one.penalty,

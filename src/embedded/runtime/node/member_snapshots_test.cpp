@@ -11,8 +11,8 @@ namespace {
 
 class MemberSnapshotsTest : public testing::Test {
  protected:
-  static core::Record record(const std::string& name, std::uint64_t life = 1) {
-    core::Record record;
+  static gossip::Record record(const std::string& name, std::uint64_t life = 1) {
+    gossip::Record record;
     record.name = name;
     record.life = {1, {life, hash_bytes(name)}};
     record.address = loopback(7420);
@@ -26,7 +26,7 @@ class MemberSnapshotsTest : public testing::Test {
     return text;
   }
 
-  core::MemberTable table_;
+  gossip::MemberTable table_;
   member::Services no_services_;
   MemberSnapshots snapshots_{"b"_host, no_services_};
   Clocks clocks_{Instant(10s), std::chrono::system_clock::time_point(1000s)};
@@ -74,7 +74,7 @@ TEST_F(MemberSnapshotsTest, AListNeverChangesOnceTaken) {
   update();
   const MemberList before = snapshots_.list();
 
-  core::Record later = record("a"_host);
+  gossip::Record later = record("a"_host);
   later.state = wire::State::failed;
   table_.put(later);
   update();
@@ -98,7 +98,7 @@ TEST_F(MemberSnapshotsTest, SharesTheMembersThatDidNotChange) {
 }
 
 TEST_F(MemberSnapshotsTest, TranslatesARecord) {
-  core::Record full = record("a"_host);
+  gossip::Record full = record("a"_host);
   full.incarnation = 3;
   full.state = wire::State::suspect;
   full.tags = *wire::encode_tags({{"role", "db"}});
@@ -123,7 +123,7 @@ TEST_F(MemberSnapshotsTest, TellsAStateThatGoesOnAlikeEachTime) {
   update();
   clocks_ = {Instant(20s), std::chrono::system_clock::time_point(5000s)};
 
-  core::Record later = record("a"_host);
+  gossip::Record later = record("a"_host);
   later.incarnation = 1;
   table_.put(later);
   update();
@@ -148,16 +148,16 @@ TEST_F(MemberSnapshotsTest, MovesSinceWithTheWallClock) {
 }
 
 TEST_F(MemberSnapshotsTest, DescribesTheMemberOfAnEvent) {
-  core::Record known = record("a"_host);
+  gossip::Record known = record("a"_host);
   known.tags = *wire::encode_tags({{"role", "db"}});
   table_.put(known);
-  const core::Publish failed{.kind = core::EventKind::member_failed,
-                             .name = "a"_host,
-                             .life = known.life,
-                             .incarnation = 4,
-                             .address = known.address,
-                             .by = {},
-                             .message = {}};
+  const gossip::Publish failed{.kind = gossip::EventKind::member_failed,
+                               .name = "a"_host,
+                               .life = known.life,
+                               .incarnation = 4,
+                               .address = known.address,
+                               .by = {},
+                               .message = {}};
 
   const Member member = snapshots_.describe(failed, table_, clocks_);
 
@@ -167,25 +167,25 @@ TEST_F(MemberSnapshotsTest, DescribesTheMemberOfAnEvent) {
 }
 
 TEST_F(MemberSnapshotsTest, DescribesAForgottenMemberAsItWasLastSeen) {
-  core::Record known = record("a"_host);
+  gossip::Record known = record("a"_host);
   known.state = wire::State::left;
   table_.put(known);
   update();
   table_.erase(*table_.find("a"_host));
-  const core::Publish reaped{.kind = core::EventKind::member_reap,
-                             .name = "a"_host,
-                             .life = known.life,
-                             .incarnation = 0,
-                             .address = known.address,
-                             .by = {},
-                             .message = {}};
+  const gossip::Publish reaped{.kind = gossip::EventKind::member_reap,
+                               .name = "a"_host,
+                               .life = known.life,
+                               .incarnation = 0,
+                               .address = known.address,
+                               .by = {},
+                               .message = {}};
 
   EXPECT_EQ(snapshots_.describe(reaped, table_, clocks_).state, MemberState::left);
 }
 
 TEST_F(MemberSnapshotsTest, KeepsAFewServicesOnlyInTheMemberAndStillFindsWhatChanges) {
-  const core::Slot slot = table_.put(record("a"_host));
-  core::FactList facts(std::to_underlying(core::Topic::services), true);
+  const gossip::Slot slot = table_.put(record("a"_host));
+  gossip::FactList facts(std::to_underlying(gossip::Topic::services), true);
   const auto offer = [&](const std::string& id, Health health) {
     facts.change({{id, member::encode_service({.id = id, .name = id, .health = health})}});
     table_.put_facts(slot, facts);

@@ -26,8 +26,8 @@ constexpr bool is_one_of = (std::is_same_v<Effect, List> || ...);
 /// By add_events(), or by the member itself.
 template <class Effect>
 constexpr bool is_handled =
-    is_one_of<Effect, core::Publish, member::DeliverEvent, core::FactsTold, core::CommandDone,
-              core::PersistBoot, core::PersistPeers, core::PersistSettings>;
+    is_one_of<Effect, gossip::Publish, member::DeliverEvent, gossip::FactsTold, gossip::CommandDone,
+              gossip::PersistBoot, gossip::PersistPeers, gossip::PersistSettings>;
 
 /// On a busy host that thread takes this one's core, so the datagrams leave first.
 bool wakes_a_thread(const member::Effect& effect) {
@@ -68,7 +68,7 @@ NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, const std::shared_ptr<Noti
                           .chooses = setup.chooses_address,
                           .seeds = setup.member.seeds.empty() ? setup.hosts : setup.member.seeds,
                           .saved_peers = setup.member.saved_peers,
-                          .tell = [this](core::HostNetwork host) { submit(std::move(host)); }});
+                          .tell = [this](gossip::HostNetwork host) { submit(std::move(host)); }});
   publish_settings();
   if (!setup.hosts_file.empty()) {
     hosts_file_.emplace(std::move(setup.hosts_file), std::move(setup.hosts));
@@ -84,7 +84,7 @@ void NodeLoop::answer_queries(const std::shared_ptr<NoticeBoard>& board) {
   paths_ = std::make_shared<PathProbe>(
       loop_.io(), board,
       PathProbe::Calls{
-          .ping = [this](core::PingCommand ping) { submit(std::move(ping)); },
+          .ping = [this](gossip::PingCommand ping) { submit(std::move(ping)); },
           .query = [this](Query asked,
                           QueryHooks hooks) { query(std::move(asked), std::move(hooks)); }});
   answerers_ = answer_reports(query_handlers(), board);
@@ -204,7 +204,7 @@ void NodeLoop::report_pauses(Instant now) {
 void NodeLoop::add_events() {
   auto& [of_node, of_member] = effects_seen_;
   while (of_node < effects_.list().size()) {
-    const auto* const news = std::get_if<core::Publish>(&effects_.list()[of_node++]);
+    const auto* const news = std::get_if<gossip::Publish>(&effects_.list()[of_node++]);
     if (news == nullptr) continue;
     if (!news->settings.empty()) publish_settings();
     publisher_.add(*news);
@@ -227,13 +227,13 @@ void NodeLoop::perform_effects() {
   for (member::Effect& effect : effects_.own) {
     if (!wakes_a_thread(effect)) std::visit(perform_one, effect);
   }
-  for (const core::Effect& effect : effects_.list()) std::visit(perform_one, effect);
+  for (const gossip::Effect& effect : effects_.list()) std::visit(perform_one, effect);
   datagrams_.flush();
   for (member::Effect& effect : effects_.own) {
     if (wakes_a_thread(effect)) std::visit(perform_one, effect);
   }
   const bool is_oversized =
-      effects_.buffer().capacity() + effects_.list().size() * sizeof(core::Effect) >
+      effects_.buffer().capacity() + effects_.list().size() * sizeof(gossip::Effect) >
       effect_bytes_kept_max;
   effects_.clear();
   effects_.own.clear();
@@ -256,7 +256,7 @@ void NodeLoop::publish_settings() {
 void NodeLoop::publish_numbers() {
   const FaultCounts fault_counts = faults_ ? faults_->counts() : FaultCounts{};
   const auto& socket = datagrams_.socket().counters();
-  core::Counters counters = node().counters();
+  gossip::Counters counters = node().counters();
   // Counted at the sockets, before anything reaches the core.
   counters.datagrams_refused +=
       socket.cut + datagrams_.foreign() + socket.not_allowed + datagrams_.link_counts().strays;
@@ -317,7 +317,7 @@ void NodeLoop::receive_all() {
   }
 }
 
-void NodeLoop::receive(const Address& from, Bytes datagram, Instant now, core::LinkId link) {
+void NodeLoop::receive(const Address& from, Bytes datagram, Instant now, gossip::LinkId link) {
   datagrams_.open(from, datagram, now, [this, now, link](const Address& peer, Bytes plain) {
     if (!node().is_fallback(link)) paths_->on_datagram(peer, plain.size());
     member_.on_datagram(peer, plain, now, effects_, link);
@@ -332,11 +332,11 @@ void NodeLoop::on_lan_datagram(const Address& from, Bytes datagram) {
   drive([&](Instant now) { receive(from, datagram, now); });
 }
 
-void NodeLoop::on_link(const core::LinkNews& news) {
+void NodeLoop::on_link(const gossip::LinkNews& news) {
   when_thawed([this, news] { drive([&](Instant now) { member_.on_link(news, now, effects_); }); });
 }
 
-void NodeLoop::on_link_datagram(core::LinkId id, const Address& from, Bytes datagram) {
+void NodeLoop::on_link_datagram(gossip::LinkId id, const Address& from, Bytes datagram) {
   // QUIC's packets have passed the drop rate already.
   if (node().config().transport != Transport::quic && datagrams_.socket().drops_one()) return;
   drive([&](Instant now) { receive(from, datagram, now, id); });
@@ -402,18 +402,18 @@ void NodeLoop::on_deadline() {
 
 // --- Effects ---------------------------------------------------------------------------------
 
-void NodeLoop::perform(const core::SendDatagram& effect) {
+void NodeLoop::perform(const gossip::SendDatagram& effect) {
   datagrams_.send(effect.to, effects_.bytes(effect.payload), effect.link);
 }
 
-void NodeLoop::perform(const core::CastDatagram& effect) {
+void NodeLoop::perform(const gossip::CastDatagram& effect) {
   if (datagrams_.cast(effects_.bytes(effect.payload))) return;
   warn(
       "no network interface of this host can broadcast, so members on the LAN cannot be found; "
       "bring one up, or name members with --join");
 }
 
-void NodeLoop::perform(const core::StartExchange& effect) {
+void NodeLoop::perform(const gossip::StartExchange& effect) {
   if (!member::is_query(effect.id)) {
     return exchanges_.start(effect.id, effect.to, effects_.bytes(effect.frame), effect.timeout);
   }
@@ -423,35 +423,35 @@ void NodeLoop::perform(const core::StartExchange& effect) {
   exchanges_.start(effect.id, effect.to, question, effect.timeout);
 }
 
-void NodeLoop::perform(const core::ContinueExchange& effect) {
+void NodeLoop::perform(const gossip::ContinueExchange& effect) {
   exchanges_.proceed(effect.id, effects_.bytes(effect.frame), effect.timeout);
 }
 
-void NodeLoop::perform(const core::Reply& effect) {
+void NodeLoop::perform(const gossip::Reply& effect) {
   inbound_.reply(effect.id, effects_.bytes(effect.frame), effect.then);
 }
 
-void NodeLoop::perform(const core::OpenWatch& effect) {
+void NodeLoop::perform(const gossip::OpenWatch& effect) {
   watches_.open(effect.id, effect.to, effects_.bytes(effect.frame), effect.timeout);
 }
 
-void NodeLoop::perform(const core::Resolve& effect) {
+void NodeLoop::perform(const gossip::Resolve& effect) {
   loop_.resolver().resolve(
       effect.host_port,
       unless_gone([this, id = effect.id](const Resolved& result) { on_resolved(id, result); }));
 }
 
-void NodeLoop::on_resolved(core::ResolveId id, const Resolved& result) {
+void NodeLoop::on_resolved(gossip::ResolveId id, const Resolved& result) {
   std::vector<Address> addresses = result.value_or(std::vector<Address>());
   // What the socket cannot send to comes last: the core says why it is of no use.
   std::ranges::stable_partition(addresses,
                                 [this](const Address& to) { return datagrams_.reaches(to); });
-  auto error = result ? core::ResolveError::none : result.error();
-  if (result && addresses.empty()) error = core::ResolveError::not_found;
+  auto error = result ? gossip::ResolveError::none : result.error();
+  if (result && addresses.empty()) error = gossip::ResolveError::not_found;
   drive([&](Instant now) { member_.on_resolved(id, addresses, error, now, effects_); });
 }
 
-void NodeLoop::perform(const core::ReadHosts&) {
+void NodeLoop::perform(const gossip::ReadHosts&) {
   if (!hosts_file_) return;
   const auto on_read =
       unless_gone([this](const std::vector<HostPort>& hosts, const std::string& warning) {
@@ -517,29 +517,29 @@ void NodeLoop::perform(member::PublishPeers& effect) const {
 
 // --- Streams ---------------------------------------------------------------------------------
 
-void NodeLoop::on_exchange_reply(core::ExchangeId id, Bytes frame) {
+void NodeLoop::on_exchange_reply(gossip::ExchangeId id, Bytes frame) {
   if (member::is_query(id)) member_.set_handshake(exchanges_.greetings(id));
   drive([&](Instant now) { member_.on_exchange_reply(id, frame, now, effects_); });
 }
 
-void NodeLoop::on_exchange_failed(core::ExchangeId id, core::ExchangeError error) {
+void NodeLoop::on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error) {
   drive([&](Instant now) { member_.on_exchange_failed(id, error, now, effects_); });
 }
 
-void NodeLoop::on_watch_opened(core::WatchId id, Bytes frame) {
+void NodeLoop::on_watch_opened(gossip::WatchId id, Bytes frame) {
   drive([&](Instant now) { member_.on_watch_opened(id, frame, now, effects_); });
 }
 
-void NodeLoop::on_watch_closed(core::WatchId id, core::CloseReason reason) {
+void NodeLoop::on_watch_closed(gossip::WatchId id, gossip::CloseReason reason) {
   drive([&](Instant now) { member_.on_watch_closed(id, reason, now, effects_); });
 }
 
-void NodeLoop::on_request(core::StreamId id, const Address& from, Bytes frame) {
+void NodeLoop::on_request(gossip::StreamId id, const Address& from, Bytes frame) {
   member_.set_handshake(inbound_.greetings(id));
   drive([&](Instant now) { member_.on_request(id, from, frame, now, effects_); });
 }
 
-void NodeLoop::on_stream_closed(core::StreamId id, core::CloseReason reason) {
+void NodeLoop::on_stream_closed(gossip::StreamId id, gossip::CloseReason reason) {
   drive([&](Instant now) { member_.on_stream_closed(id, reason, now, effects_); });
 }
 
@@ -621,7 +621,7 @@ void NodeLoop::tell(std::vector<AgreementNews> news) {
   post([this, news = std::move(news)] {
     when_thawed([this, news] {
       for (const AgreementNews& one : news) {
-        core::Publish about_self = member::warning_of(node(), one.message);
+        gossip::Publish about_self = member::warning_of(node(), one.message);
         about_self.kind = one.type;
         publisher_.add_own(about_self).view = one.view;
       }

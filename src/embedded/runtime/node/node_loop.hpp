@@ -136,7 +136,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void wait_for_datagrams();
   void receive_all();
   void receive(const Address& from, Bytes datagram, Instant now,
-               core::LinkId link = core::LinkId::none);
+               gossip::LinkId link = gossip::LinkId::none);
   void on_lan_datagram(const Address& from, Bytes datagram);
   void report_unreachable();
   bool warn_not_allowed(const Address& from);
@@ -144,33 +144,33 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void on_timer();
   void on_deadline();
 
-  void perform(const core::SendDatagram& effect);
-  void perform(const core::CastDatagram& effect);
-  void perform(const core::StartExchange& effect);
-  void perform(const core::ContinueExchange& effect);
-  void perform(const core::EndExchange& effect) { exchanges_.end(effect.id); }
-  void perform(const core::Reply& effect);
-  void perform(const core::OpenWatch& effect);
-  void perform(const core::CloseWatch& effect) { watches_.close(effect.id); }
-  void perform(const core::OpenLink& effect) { datagrams_.open_link(effect); }
-  void perform(const core::CloseLink& effect) { datagrams_.close_link(effect.id); }
-  void perform(const core::Resolve& effect);
-  void perform(const core::ReadHosts& effect);
+  void perform(const gossip::SendDatagram& effect);
+  void perform(const gossip::CastDatagram& effect);
+  void perform(const gossip::StartExchange& effect);
+  void perform(const gossip::ContinueExchange& effect);
+  void perform(const gossip::EndExchange& effect) { exchanges_.end(effect.id); }
+  void perform(const gossip::Reply& effect);
+  void perform(const gossip::OpenWatch& effect);
+  void perform(const gossip::CloseWatch& effect) { watches_.close(effect.id); }
+  void perform(const gossip::OpenLink& effect) { datagrams_.open_link(effect); }
+  void perform(const gossip::CloseLink& effect) { datagrams_.close_link(effect.id); }
+  void perform(const gossip::Resolve& effect);
+  void perform(const gossip::ReadHosts& effect);
   void perform(member::Persist& effect);
   void perform(member::Done& effect);
   void perform(const member::UseKeys& effect) { datagrams_.use_keys(effect.keys); }
   void perform(const member::StartCheck& effect);
   void perform(const member::StopCheck& effect);
   void perform(member::PublishPeers& effect) const;
-  void on_resolved(core::ResolveId id, const Resolved& result);
+  void on_resolved(gossip::ResolveId id, const Resolved& result);
 
   // StreamHost
-  void on_exchange_reply(core::ExchangeId id, Bytes frame) override;
-  void on_exchange_failed(core::ExchangeId id, core::ExchangeError error) override;
-  void on_watch_opened(core::WatchId id, Bytes frame) override;
-  void on_watch_closed(core::WatchId id, core::CloseReason reason) override;
-  void on_request(core::StreamId id, const Address& from, Bytes frame) override;
-  void on_stream_closed(core::StreamId id, core::CloseReason reason) override;
+  void on_exchange_reply(gossip::ExchangeId id, Bytes frame) override;
+  void on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error) override;
+  void on_watch_opened(gossip::WatchId id, Bytes frame) override;
+  void on_watch_closed(gossip::WatchId id, gossip::CloseReason reason) override;
+  void on_request(gossip::StreamId id, const Address& from, Bytes frame) override;
+  void on_stream_closed(gossip::StreamId id, gossip::CloseReason reason) override;
   void on_stream_refused(wire::RefusalCode code) override;
   [[nodiscard]] bool hears_stream(const Address& from) override;
   void on_no_descriptor() override;
@@ -183,8 +183,8 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   [[nodiscard]] FaultLayer* faults() override { return faults_.get(); }
 
   // LinkHost
-  void on_link(const core::LinkNews& news) override;
-  void on_link_datagram(core::LinkId id, const Address& from, Bytes datagram) override;
+  void on_link(const gossip::LinkNews& news) override;
+  void on_link_datagram(gossip::LinkId id, const Address& from, Bytes datagram) override;
 
   // FaultHost
   void send_late(const Address& to, Bytes datagram) override {
@@ -194,7 +194,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void on_faults_changed(std::string what) override;
   [[nodiscard]] std::optional<Address> address_of(const LifeId& life) const override;
 
-  [[nodiscard]] const core::Node& node() const { return member_.node(); }
+  [[nodiscard]] const gossip::Node& node() const { return member_.node(); }
   [[nodiscard]] bool is_frozen() const { return faults_ && faults_->is_frozen(); }
 
   Loop::Impl& loop_;

@@ -23,13 +23,13 @@ namespace rollcall::runtime {
 
 /// The numbers that status() is made of, as the loop last published them.
 struct StatusNumbers {
-  core::Phase phase = core::Phase::starting;
-  core::JoinStage join_stage = core::JoinStage::none;
+  gossip::Phase phase = gossip::Phase::starting;
+  gossip::JoinStage join_stage = gossip::JoinStage::none;
   bool is_shut_out = false;
   unsigned health = 0;
   Duration lag{};
-  core::Counters counters;  // with what the sockets have counted
-  core::QueueSizes queues;
+  gossip::Counters counters;  // with what the sockets have counted
+  gossip::QueueSizes queues;
   /// Faults on purpose that are in force, and what they did.
   std::size_t faults = 0;
   FaultCounts fault_counts;

@@ -26,7 +26,7 @@ class PathProbe : public std::enable_shared_from_this<PathProbe> {
 
   /// Calls to the member, which may have ended.
   struct Calls {
-    std::function<void(core::PingCommand)> ping;
+    std::function<void(gossip::PingCommand)> ping;
     std::function<void(Query, QueryHooks)> query;
   };
 

@@ -20,7 +20,7 @@ Publisher::Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> bo
   if (board_->events_list_services()) snapshots_.keep_service_versions();
 }
 
-void Publisher::add(const core::Publish& news) {
+void Publisher::add(const gossip::Publish& news) {
   constexpr std::size_t service_events_max = 64;
   if (news.kind == EventType::protocol_warning) hurry();
   const Clocks clocks = read_clocks();
@@ -42,19 +42,19 @@ void Publisher::add(const core::Publish& news) {
   event.services.assign(listed.begin(), listed.end());
 }
 
-MemberServices* Publisher::services_of(const core::Publish& news) {
-  const core::MemberTable& table = local_.node().members();
+MemberServices* Publisher::services_of(const gossip::Publish& news) {
+  const gossip::MemberTable& table = local_.node().members();
   const auto slot = table.find(news.name);
   return slot && table.at(*slot).life == news.life ? snapshots_.services(table, *slot) : nullptr;
 }
 
-Event& Publisher::add_own(const core::Publish& news) {
+Event& Publisher::add_own(const gossip::Publish& news) {
   hurry();
   const Clocks clocks = read_clocks();
   return append(news, snapshots_.describe(news, local_.node().members(), clocks), clocks);
 }
 
-Event& Publisher::append(const core::Publish& news, Member member, Clocks clocks) {
+Event& Publisher::append(const gossip::Publish& news, Member member, Clocks clocks) {
   Event& event = events_.emplace_back().event;
   const MemberServices* const offered =
       board_->events_list_services() ? services_of(news) : nullptr;
@@ -83,7 +83,7 @@ bool Publisher::publish_members() {
     snapshots_.shift(step);
     board_->set_members(snapshots_.list());
   }
-  const std::vector<core::Slot> changed = local_.take_changed_members();
+  const std::vector<gossip::Slot> changed = local_.take_changed_members();
   changed_.insert(changed_.end(), changed.begin(), changed.end());
   if (changed_.empty() && events_.empty()) return false;
   const Clocks clocks = read_clocks();

@@ -29,9 +29,9 @@ class Publisher {
   Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> board);
 
   /// Call it while the members are as they were right after the event.
-  void add(const core::Publish& news);
+  void add(const gossip::Publish& news);
   /// An event about this member or a sender, which is never dropped. The caller may add to it.
-  Event& add_own(const core::Publish& news);
+  Event& add_own(const gossip::Publish& news);
   /// The next publish() does not wait.
   void hurry() { published_ = {}; }
 
@@ -55,16 +55,16 @@ class Publisher {
   [[nodiscard]] NoticeBoard& board() const { return *board_; }
 
  private:
-  Event& append(const core::Publish& news, Member member, Clocks clocks);
+  Event& append(const gossip::Publish& news, Member member, Clocks clocks);
   [[nodiscard]] bool is_news(const Member& member) const;
-  MemberServices* services_of(const core::Publish& news);
+  MemberServices* services_of(const gossip::Publish& news);
   bool publish_members();
 
   member::LocalMember& local_;
   std::shared_ptr<NoticeBoard> board_;
   MemberSnapshots snapshots_;
   ClockSteps clock_steps_;
-  std::vector<core::Slot> changed_;
+  std::vector<gossip::Slot> changed_;
   std::vector<NewEvent> events_;
   /// By name, the last of events_ that shows all of a member.
   std::unordered_map<std::string, std::size_t> updates_;

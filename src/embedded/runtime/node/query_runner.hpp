@@ -57,7 +57,7 @@ class QueryRunner {
   Submit submit_;
   QueryHandlers handlers_;
   std::map<member::CommandId, std::shared_ptr<const QueryHooks>> hooks_;
-  std::map<core::StreamId, std::shared_ptr<AnswerSource>> sources_;
+  std::map<gossip::StreamId, std::shared_ptr<AnswerSource>> sources_;
 };
 
 }  // namespace rollcall::runtime

@@ -24,7 +24,7 @@ std::uint64_t number_by_the_clock() {
 
 }  // namespace
 
-SealedDatagrams::SealedDatagrams(std::shared_ptr<KeysInForce> keys, const core::Node& node)
+SealedDatagrams::SealedDatagrams(std::shared_ptr<KeysInForce> keys, const gossip::Node& node)
     : node_(node),
       keys_(std::move(keys)),
       known_(keys_->all()),
@@ -42,8 +42,8 @@ LifeId SealedDatagrams::life_at(const Address& address) const {
     if (from == address) return life;
   }
   // It is told of no restarts, and could seal for a life that has ended.
-  if (node_.phase() == core::Phase::aside) return {};
-  const core::MemberTable& table = node_.members();
+  if (node_.phase() == gossip::Phase::aside) return {};
+  const gossip::MemberTable& table = node_.members();
   const auto slot = table.find_live_at(address);
   return slot ? table.at(*slot).life.id : LifeId{};
 }

@@ -30,7 +30,7 @@ namespace rollcall::runtime {
 class SealedDatagrams {
  public:
   /// The node must outlive it.
-  SealedDatagrams(std::shared_ptr<KeysInForce> keys, const core::Node& node);
+  SealedDatagrams(std::shared_ptr<KeysInForce> keys, const gossip::Node& node);
 
   /// Others are in force.
   void on_keys_changed();
@@ -61,7 +61,7 @@ class SealedDatagrams {
   [[nodiscard]] LifeId life_at(const Address& address) const;
   void note_own_life();
 
-  const core::Node& node_;
+  const gossip::Node& node_;
   std::shared_ptr<KeysInForce> keys_;
   SharedKeys known_;  // as they were when they last changed
   seal::DatagramSeal seal_;

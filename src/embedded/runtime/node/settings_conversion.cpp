@@ -7,19 +7,19 @@
 
 namespace rollcall::runtime {
 
-SettingsVersion to_public(const core::SettingsVersion& version) {
+SettingsVersion to_public(const gossip::SettingsVersion& version) {
   if (version.number == 0) return {};
   return {.number = version.number, .origin = to_text(version.origin)};
 }
 
-SettingsInForce to_public(const core::VersionedSettings& settings) {
+SettingsInForce to_public(const gossip::VersionedSettings& settings) {
   return {.settings = settings.settings,
           .version = to_public(settings.version),
           .by = settings.by,
           .is_local = settings.is_local};
 }
 
-std::shared_ptr<const SettingsNews> to_public(const core::Publish::SettingsNews& news) {
+std::shared_ptr<const SettingsNews> to_public(const gossip::Publish::SettingsNews& news) {
   const SettingsNews told{.from = to_public(news.from.version),
                           .to = to_public(news.to.version),
                           .is_local = news.to.is_local,

@@ -13,8 +13,8 @@
 /// Whose settings are in force: as the core has it, and as programs that embed rollcall do.
 namespace rollcall::runtime {
 
-SettingsVersion to_public(const core::SettingsVersion& version);
-SettingsInForce to_public(const core::VersionedSettings& settings);
-std::shared_ptr<const SettingsNews> to_public(const core::Publish::SettingsNews& news);
+SettingsVersion to_public(const gossip::SettingsVersion& version);
+SettingsInForce to_public(const gossip::VersionedSettings& settings);
+std::shared_ptr<const SettingsNews> to_public(const gossip::Publish::SettingsNews& news);
 
 }  // namespace rollcall::runtime

@@ -149,7 +149,7 @@ bool QuicConnection::begin(const ngtcp2_pkt_hd* initial) {
   lib_.ngtcp2_settings_default(&settings);
   settings.initial_ts = quic_now();
   settings.initial_rtt = 20 * NGTCP2_MILLISECONDS;  // or a lost first packet takes a second
-  settings.handshake_timeout = core::OpenLink::delay_max.count();
+  settings.handshake_timeout = gossip::OpenLink::delay_max.count();
   settings.max_tx_udp_payload_size = quic_packet_bytes;
   settings.no_pmtud = 1;
   ngtcp2_transport_params terms{};
@@ -228,7 +228,7 @@ bool QuicConnection::queue(Bytes datagram) {
   if (waiting_bytes_ + datagram.size() > LinkTransport::queued_bytes_max) return false;
   for (ByteVector& piece : halves_.split(datagram)) {
     waiting_bytes_ += piece.size();
-    waiting_.push_back({std::move(piece), current_instant() + core::OpenLink::delay_max});
+    waiting_.push_back({std::move(piece), current_instant() + gossip::OpenLink::delay_max});
   }
   return true;
 }

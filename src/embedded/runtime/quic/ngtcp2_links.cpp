@@ -19,7 +19,7 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
  public:
   QuicLinks(boost::asio::io_context& io, Setup setup) : setup_(std::move(setup)), timer_(io) {}
 
-  bool open(core::LinkId id, const Address& to) override {
+  bool open(gossip::LinkId id, const Address& to) override {
     const SharedKeys keys = setup_.keys->for_peer(to);
     const auto key = std::ranges::find_if_not(keys->keys(), &seal::Key::is_open);
     if (key == keys->keys().end()) return false;
@@ -28,14 +28,14 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
     return true;
   }
 
-  void send(core::LinkId id, Bytes datagram) override {
+  void send(gossip::LinkId id, Bytes datagram) override {
     const auto link = links_.find(id);
     if (link == links_.end()) return;
     if (!link->second.queue(datagram)) ++setup_.counts.drops;
     flush(id);
   }
 
-  void close(core::LinkId id) override {
+  void close(gossip::LinkId id) override {
     if (const auto ended = links_.extract(id)) ended.mapped().close();
   }
 
@@ -55,13 +55,13 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
 
   bool receive(const Address& from, Bytes packet) override {
     if (packet.empty() || as_text(packet).starts_with("RC")) return false;
-    const core::LinkId id =
+    const gossip::LinkId id =
         link_for(from, {reinterpret_cast<const std::uint8_t*>(packet.data()), packet.size()});
-    if (id == core::LinkId::none) return true;
+    if (id == gossip::LinkId::none) return true;
     const std::vector<ByteVector> datagrams = links_.at(id).receive(packet);
     // From here on the host may close any link.
     if (links_.at(id).is_established() && handshakes_.erase(id) > 0) {
-      setup_.host.on_link({id, core::LinkNews::What::accepted, from, from, Transport::quic});
+      setup_.host.on_link({id, gossip::LinkNews::What::accepted, from, from, Transport::quic});
     }
     for (const ByteVector& datagram : datagrams) setup_.host.on_link_datagram(id, from, datagram);
     flush(id);
@@ -69,7 +69,7 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
   }
 
  private:
-  core::LinkId link_for(const Address& from, std::span<const std::uint8_t> packet) {
+  gossip::LinkId link_for(const Address& from, std::span<const std::uint8_t> packet) {
     const QuicLibrary& lib = quic_library();
     ngtcp2_version_cid ids{};
     if (lib.ngtcp2_pkt_decode_version_cid(&ids, packet.data(), packet.size(),
@@ -83,32 +83,32 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
       }
     }
     ++setup_.counts.strays;
-    return core::LinkId::none;
+    return gossip::LinkId::none;
   }
 
-  core::LinkId accept(const Address& from, const ngtcp2_pkt_hd& initial) {
+  gossip::LinkId accept(const Address& from, const ngtcp2_pkt_hd& initial) {
     const SharedKeys keys = setup_.keys->all();
     const auto key = std::ranges::find_if(keys->keys(), [&](const seal::Key& one) {
       return QuicConnection::is_marked(initial.dcid, one);
     });
     if (key == keys->keys().end()) {
       ++setup_.counts.refused;
-      return core::LinkId::none;
+      return gossip::LinkId::none;
     }
     if (handshakes_.size() == handshakes_max) end(*handshakes_.begin());
-    const core::LinkId id = setup_.counts.accept();
+    const gossip::LinkId id = setup_.counts.accept();
     links_.try_emplace(id, setup_.socket, from, *key, &initial);
     handshakes_.insert(id);
     return id;
   }
 
-  void end(core::LinkId id) {
+  void end(gossip::LinkId id) {
     if (links_.erase(id) == 0) return;
-    if (handshakes_.erase(id) == 0) return setup_.host.on_link({id, core::LinkNews::What::ended});
+    if (handshakes_.erase(id) == 0) return setup_.host.on_link({id, gossip::LinkNews::What::ended});
     ++setup_.counts.refused;
   }
 
-  void flush(core::LinkId id) {
+  void flush(gossip::LinkId id) {
     const auto link = links_.find(id);
     if (link == links_.end()) return;
     link->second.flush();
@@ -129,20 +129,20 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
   void on_timer() {
     armed_for_ = never;
     Instant next = never;
-    std::vector<core::LinkId> ended;
+    std::vector<gossip::LinkId> ended;
     for (auto& [id, connection] : links_) {
       if (connection.next_deadline() <= current_instant()) connection.flush();
       if (connection.has_ended()) ended.push_back(id);
       next = std::min(next, connection.next_deadline());
     }
     arm(next);
-    for (const core::LinkId id : ended) end(id);
+    for (const gossip::LinkId id : ended) end(id);
   }
 
   Setup setup_;
-  std::map<core::LinkId, QuicConnection> links_;
+  std::map<gossip::LinkId, QuicConnection> links_;
   /// Accepted ones that the host does not know yet, the oldest first.
-  std::set<core::LinkId> handshakes_;
+  std::set<gossip::LinkId> handshakes_;
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
 };

@@ -18,8 +18,8 @@ class QuicTest : public testing::Test {
           socket(test.io_, {.fd = std::move(sockets.udp), .source = {}}, test.batch_),
           keys(std::make_shared<KeysInForce>(ring(test.key_))),
           quic(make_quic(test.io_, {socket, keys, *this, counts})) {}
-    void on_link(const core::LinkNews& one) override { news.push_back(one); }
-    void on_link_datagram(core::LinkId, const Address&, Bytes datagram) override {
+    void on_link(const gossip::LinkNews& one) override { news.push_back(one); }
+    void on_link_datagram(gossip::LinkId, const Address&, Bytes datagram) override {
       received.emplace_back(as_text(datagram));
     }
     void read() {
@@ -34,7 +34,7 @@ class QuicTest : public testing::Test {
     std::shared_ptr<KeysInForce> keys;
     LinkCounts counts;
     std::shared_ptr<QuicTransport> quic;
-    std::vector<core::LinkNews> news;
+    std::vector<gossip::LinkNews> news;
     std::vector<std::string> received;
     std::vector<ByteVector> packets;
   };
@@ -50,12 +50,12 @@ class QuicTest : public testing::Test {
       return holds();
     });
   }
-  testing::AssertionResult carries(const std::string& text, core::LinkId link = first) {
+  testing::AssertionResult carries(const std::string& text, gossip::LinkId link = first) {
     client_.quic->send(link, as_bytes(text));
     return until([&] { return !server_.received.empty() && server_.received.back() == text; });
   }
 
-  static constexpr core::LinkId first{1};
+  static constexpr gossip::LinkId first{1};
   boost::asio::io_context io_;
   DatagramBatch batch_;
   std::string key_ = seal::new_key();
@@ -118,8 +118,8 @@ TEST_F(QuicTest, OutlastsReplayedHandshakesAndDamagedPackets) {
   }
 
   EXPECT_TRUE(carries("on the old link"));
-  client_.quic->open(core::LinkId{2}, server_.address);
-  EXPECT_TRUE(carries("on a new link", core::LinkId{2}));
+  client_.quic->open(gossip::LinkId{2}, server_.address);
+  EXPECT_TRUE(carries("on a new link", gossip::LinkId{2}));
   EXPECT_EQ(server_.received.size(), 3U);
 }
 

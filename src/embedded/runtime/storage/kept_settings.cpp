@@ -25,7 +25,7 @@ bool read_number(const std::string& text, Number& to) {
 
 /// All numbers as members tell them to one another. Those of keys that this version does not know
 /// are for the version after an upgrade.
-std::string numbers_text(const core::VersionedSettings& all) {
+std::string numbers_text(const gossip::VersionedSettings& all) {
   std::string text;
   for (const std::uint64_t value : schema::numbers_of(all.settings)) {
     text += std::to_string(value) + ",";
@@ -33,7 +33,7 @@ std::string numbers_text(const core::VersionedSettings& all) {
   for (const std::uint64_t value : all.more) text += std::to_string(value) + ",";
   return text;
 }
-bool read_numbers(std::string_view text, core::VersionedSettings& all) {
+bool read_numbers(std::string_view text, gossip::VersionedSettings& all) {
   std::vector<std::uint64_t> numbers;
   while (!text.empty()) {
     const std::size_t size = text.find(',');
@@ -52,33 +52,35 @@ bool read_numbers(std::string_view text, core::VersionedSettings& all) {
 /// One row that is about the settings as a whole.
 struct Row {
   std::string_view name;
-  std::string (*write)(const core::VersionedSettings&);
-  bool (*read)(const std::string&, core::VersionedSettings&);
+  std::string (*write)(const gossip::VersionedSettings&);
+  bool (*read)(const std::string&, gossip::VersionedSettings&);
 };
 constexpr auto rows_of_all = std::to_array<Row>({
     {"numbers", numbers_text,
-     [](const std::string& text, core::VersionedSettings& all) { return read_numbers(text, all); }},
+     [](const std::string& text, gossip::VersionedSettings& all) {
+       return read_numbers(text, all);
+     }},
     {"version",
-     [](const core::VersionedSettings& all) { return std::to_string(all.version.number); },
-     [](const std::string& text, core::VersionedSettings& all) {
+     [](const gossip::VersionedSettings& all) { return std::to_string(all.version.number); },
+     [](const std::string& text, gossip::VersionedSettings& all) {
        return read_number(text, all.version.number);
      }},
-    {"origin", [](const core::VersionedSettings& all) { return to_text(all.version.origin); },
-     [](const std::string& text, core::VersionedSettings& all) {
+    {"origin", [](const gossip::VersionedSettings& all) { return to_text(all.version.origin); },
+     [](const std::string& text, gossip::VersionedSettings& all) {
        const auto origin = parse_life_id(text);
        all.version.origin = origin.value_or(LifeId{});
        return origin.has_value();
      }},
-    {"by", [](const core::VersionedSettings& all) { return all.by; },
-     [](const std::string& text, core::VersionedSettings& all) {
+    {"by", [](const gossip::VersionedSettings& all) { return all.by; },
+     [](const std::string& text, gossip::VersionedSettings& all) {
        all.by = text;
        return text.empty() || is_valid_name(text);
      }},
     {"scope",
-     [](const core::VersionedSettings& all) {
+     [](const gossip::VersionedSettings& all) {
        return std::string(all.is_local ? "local" : "cluster");
      },
-     [](const std::string& text, core::VersionedSettings& all) {
+     [](const std::string& text, gossip::VersionedSettings& all) {
        all.is_local = text == "local";
        return all.is_local || text == "cluster";
      }},
@@ -102,7 +104,7 @@ std::unexpected<std::string> no_value(std::string_view row, const std::string& t
 
 }  // namespace
 
-SettingRows to_rows(const core::VersionedSettings& settings) {
+SettingRows to_rows(const gossip::VersionedSettings& settings) {
   SettingRows rows;
   for (const Row& row : rows_of_all) rows.emplace(row.name, row.write(settings));
   const schema::Settings all = schema::settings_with(settings.settings);
@@ -112,8 +114,8 @@ SettingRows to_rows(const core::VersionedSettings& settings) {
   return rows;
 }
 
-std::expected<core::VersionedSettings, std::string> from_rows(const SettingRows& rows) {
-  core::VersionedSettings settings;
+std::expected<gossip::VersionedSettings, std::string> from_rows(const SettingRows& rows) {
+  gossip::VersionedSettings settings;
   for (const Row& row : rows_of_all) {
     const auto found = rows.find(row.name);
     if (found == rows.end() || row.read(found->second, settings)) continue;

@@ -12,8 +12,8 @@ namespace {
 using namespace std::chrono_literals;
 
 /// Nothing in it is as a default is.
-core::VersionedSettings unusual() {
-  return {.settings = {.detector = core::DetectorKind::gossip,
+gossip::VersionedSettings unusual() {
+  return {.settings = {.detector = gossip::DetectorKind::gossip,
                        .suspicion = false,
                        .suspicion_time = 1500ms,
                        .probe_interval = 2s,
@@ -23,7 +23,7 @@ core::VersionedSettings unusual() {
                        .gossip_fanout = 9,
                        .fail_time = 5min,
                        .accrual_threshold = 8.25,
-                       .heartbeat_cast = core::HeartbeatCast::broadcast,
+                       .heartbeat_cast = gossip::HeartbeatCast::broadcast,
                        .cleanup_time = 3h,
                        .drop_rate = 0.1,
                        .suspicion_reports = 5},
@@ -34,7 +34,7 @@ core::VersionedSettings unusual() {
 }
 
 TEST(KeptSettingsTest, AreReadBackAsTheyWereWritten) {
-  for (const core::VersionedSettings& settings : {core::VersionedSettings{}, unusual()}) {
+  for (const gossip::VersionedSettings& settings : {gossip::VersionedSettings{}, unusual()}) {
     const auto again = from_rows(to_rows(settings));
 
     ASSERT_TRUE(again.has_value()) << again.error();
@@ -76,12 +76,12 @@ TEST(KeptSettingsTest, HaveTheDefaultWhereNothingWasKept) {
   rows.erase("cleanup-time");
   rows.erase("numbers");
 
-  EXPECT_EQ(from_rows(rows)->settings.cleanup_time, core::ClusterSettings().cleanup_time);
+  EXPECT_EQ(from_rows(rows)->settings.cleanup_time, gossip::ClusterSettings().cleanup_time);
   EXPECT_EQ(from_rows(rows)->settings.drop_rate, unusual().settings.drop_rate);
 }
 
 TEST(KeptSettingsTest, KeepTheValuesOfALaterVersion) {
-  core::VersionedSettings settings = unusual();
+  gossip::VersionedSettings settings = unusual();
   settings.more = {5, 0, 7};
   SettingRows rows = to_rows(settings);
   rows["of-the-future"] = "5";

@@ -313,7 +313,7 @@ std::expected<void, Error> Store::save_peers(const std::vector<Address>& peers) 
   });
 }
 
-std::expected<void, Error> Store::save_settings(const core::VersionedSettings& settings) {
+std::expected<void, Error> Store::save_settings(const gossip::VersionedSettings& settings) {
   return replace_rows("setting", [&] {
     Done done;
     for (const auto& [name, value] : to_rows(settings)) {

@@ -60,7 +60,9 @@ class Store {
   [[nodiscard]] const std::vector<Address>& peers() const { return peers_; }
   /// The settings in force when they were last saved; nothing if none were, or those kept cannot be
   /// understood.
-  [[nodiscard]] const std::optional<core::VersionedSettings>& settings() const { return settings_; }
+  [[nodiscard]] const std::optional<gossip::VersionedSettings>& settings() const {
+    return settings_;
+  }
   /// What is wrong with settings that are kept but not understood; empty if nothing is.
   [[nodiscard]] const std::string& settings_trouble() const { return settings_trouble_; }
 
@@ -73,7 +75,7 @@ class Store {
 
   /// member::PersistClone.
   [[nodiscard]] bool is_clone() const { return is_clone_; }
-  /// core::Lineage::encoded(); empty: none.
+  /// gossip::Lineage::encoded(); empty: none.
   [[nodiscard]] const std::string& lineage() const { return lineage_; }
   /// The log that this directory last took part in; `nobody` if there was none. If this is set but
   /// there is no log, the log (raft.db) was lost.
@@ -82,7 +84,7 @@ class Store {
   /// On the disk when it returns.
   std::expected<void, Error> save_boot(std::uint64_t boot);
   std::expected<void, Error> save_peers(const std::vector<Address>& peers);
-  std::expected<void, Error> save_settings(const core::VersionedSettings& settings);
+  std::expected<void, Error> save_settings(const gossip::VersionedSettings& settings);
   /// Changes these rows only; an empty one is deleted.
   std::expected<void, Error> save_services(const ServiceRows& services);
   std::expected<void, Error> save_key_changes(const std::string& changes);
@@ -110,7 +112,7 @@ class Store {
   bool has_checksums_ = false;
   std::uint64_t boot_ = 0;
   std::vector<Address> peers_;
-  std::optional<core::VersionedSettings> settings_;
+  std::optional<gossip::VersionedSettings> settings_;
   std::string settings_trouble_;
   ServiceRows services_;
   std::string key_changes_;

@@ -92,7 +92,7 @@ TEST_F(StoreTest, KeepsWhichLogTheDirectoryHasAPartIn) {
 }
 
 TEST_F(StoreTest, KeepsTheNewestSettings) {
-  core::VersionedSettings settings;
+  gossip::VersionedSettings settings;
   {
     auto store = open();
     ASSERT_TRUE(store);
@@ -100,7 +100,7 @@ TEST_F(StoreTest, KeepsTheNewestSettings) {
     settings.settings.drop_rate = 0.25;
     settings.version = {.number = 3, .origin = {.high = 1, .low = 2}};
     ASSERT_TRUE(store->save_settings(settings));
-    settings.settings.detector = core::DetectorKind::gossip;
+    settings.settings.detector = gossip::DetectorKind::gossip;
     settings.version.number = 4;
     settings.by = "b";
     ASSERT_TRUE(store->save_settings(settings));

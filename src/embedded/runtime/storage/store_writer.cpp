@@ -17,9 +17,11 @@ struct PersistVisitor {
   std::optional<Store>& store;
   const std::string& key_file;
 
-  WriteResult operator()(const core::PersistBoot& value) { return store->save_boot(value.boot); }
-  WriteResult operator()(const core::PersistPeers& value) { return store->save_peers(value.peers); }
-  WriteResult operator()(const core::PersistSettings& value) {
+  WriteResult operator()(const gossip::PersistBoot& value) { return store->save_boot(value.boot); }
+  WriteResult operator()(const gossip::PersistPeers& value) {
+    return store->save_peers(value.peers);
+  }
+  WriteResult operator()(const gossip::PersistSettings& value) {
     return store->save_settings(value.settings);
   }
   WriteResult operator()(const member::PersistServices& value) {

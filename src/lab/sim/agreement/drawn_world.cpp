@@ -29,10 +29,10 @@ Duration draw_time(Prng& prng, Duration usual, Duration low, Duration high) {
   return std::chrono::floor<std::chrono::milliseconds>(choices[prng.below(choices.size())]);
 }
 
-core::Config draw_config(Prng& prng) {
+gossip::Config draw_config(Prng& prng) {
   constexpr std::array transports = {Transport::udp, Transport::tcp, Transport::quic};
-  static const core::FakeNotary notary;
-  core::Config config;
+  static const gossip::FakeNotary notary;
+  gossip::Config config;
   if (prng.chance(0.3)) config.transport = transports[prng.below(transports.size())];
   if (prng.chance(0.2)) config.notary = &notary;
   if (prng.chance(0.4)) return config;
@@ -44,8 +44,8 @@ core::Config draw_config(Prng& prng) {
   config.gossip_interval = draw_time(prng, config.gossip_interval, 10ms, 1min);
   if (prng.chance(0.2)) config.indirect_probes = prng.below(17);
   if (prng.chance(0.2)) config.gossip_fanout = std::size_t{1} << prng.below(7);
-  if (prng.chance(0.2)) config.detector = core::DetectorKind::gossip;
-  return core::validate(config, config.profile).empty() ? config : core::Config();
+  if (prng.chance(0.2)) config.detector = gossip::DetectorKind::gossip;
+  return gossip::validate(config, config.profile).empty() ? config : gossip::Config();
 }
 
 }  // namespace
@@ -87,12 +87,12 @@ WholeOptions draw_world(std::uint64_t seed) {
   return options;
 }
 
-Duration delay_tolerated(const core::Config& config) {
+Duration delay_tolerated(const gossip::Config& config) {
   return std::min(config.probe_timeout / 3, pause_budget(config) / 12);
 }
 
 std::string world_text(const WholeOptions& options) {
-  const core::Config& config = options.config;
+  const gossip::Config& config = options.config;
   std::ostringstream text;
   text << options.members << " members, " << options.without_directory << " without a disk, voters "
        << options.voters_wanted << ", transport " << to_text(config.transport) << ", detector "

@@ -13,7 +13,7 @@ namespace rollcall::sim::agreement {
 [[nodiscard]] WholeOptions draw_world(std::uint64_t seed);
 
 /// The longest one-way delay that these settings of the detector are meant for.
-[[nodiscard]] Duration delay_tolerated(const core::Config& config);
+[[nodiscard]] Duration delay_tolerated(const gossip::Config& config);
 
 /// What was drawn, in one line.
 [[nodiscard]] std::string world_text(const WholeOptions& options);

@@ -170,7 +170,7 @@ void LogProcess::publish() {
   pacer_.on_published(published_, front_.is_open(), agreement_.writes_wait_since(), now);
   if (pacer_.take_voter_search(now)) {
     std::vector<std::string> missed = member::missed_voters(published_, peers_);
-    if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});
+    if (!missed.empty()) around_.command(gossip::LookForCommand{std::move(missed)});
   }
   if (wanted) {
     to_replica([&](auto, auto& effects) { replica_.want_voters(*wanted, now, effects); });

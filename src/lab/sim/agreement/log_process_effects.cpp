@@ -161,7 +161,7 @@ void LogProcess::perform(consensus::EndCheck& end) {
 }
 
 void LogProcess::perform(consensus::BeginNewLife& begin) const {
-  around_.command(core::BeginLifeCommand{front_.ended_life(), begin.boot_above});
+  around_.command(gossip::BeginLifeCommand{front_.ended_life(), begin.boot_above});
 }
 
 }  // namespace rollcall::sim::agreement

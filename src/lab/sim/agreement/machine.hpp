@@ -22,7 +22,7 @@ struct DataDirectory {
 
   std::uint64_t boot = 0;
   std::vector<Address> peers;
-  std::optional<core::VersionedSettings> settings;
+  std::optional<gossip::VersionedSettings> settings;
   member::ServiceRows services;
   std::string key_changes;
   std::string lineage;

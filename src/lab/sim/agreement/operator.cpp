@@ -52,15 +52,15 @@ void Operator::change_service(std::size_t member) {
 }
 
 void Operator::change_settings(std::size_t member) {
-  const core::VersionedSettings& before = world_.local(member).node().settings();
-  const core::ChangeSettingsCommand command{
+  const gossip::VersionedSettings& before = world_.local(member).node().settings();
+  const gossip::ChangeSettingsCommand command{
       .change = {.indirect_probes = before.settings.indirect_probes == 3 ? 4 : 3},
       .expected_number = before.version.number};
   world_.command(
       member, command,
       [this, member, number = before.version.number + 1](const member::Outcome& outcome) {
         if (!outcome) return;
-        if (std::get<core::CommandDone>(*outcome).result != core::CommandResult::done) return;
+        if (std::get<gossip::CommandDone>(*outcome).result != gossip::CommandResult::done) return;
         acknowledged_[member].settings = std::max(acknowledged_[member].settings, number);
         ++checkers_.counts().changes;
       });

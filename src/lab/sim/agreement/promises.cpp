@@ -159,14 +159,14 @@ void Promises::look_at_lookups(std::size_t member) {
 
 void Promises::look_up(std::size_t member, std::size_t owner) {
   const Instant now = world_.now();
-  const core::MemberTable& members = world_.local(member).node().members();
+  const gossip::MemberTable& members = world_.local(member).node().members();
   const auto slot = members.find(world_.name(owner));
   // Whether that verdict is right is for `accuracy` to say.
   auto& [life, gone] = asked_[member].listed[owner];
   if (slot) {
-    const core::Record& record = members.at(*slot);
+    const gossip::Record& record = members.at(*slot);
     const LifeId before = std::exchange(life, record.life.id);
-    if (!core::is_live(record.state) || (!before.is_nobody() && before != life)) gone = now;
+    if (!gossip::is_live(record.state) || (!before.is_nobody() && before != life)) gone = now;
     if (before.is_nobody()) {  // it may have listed the former life since the last look
       note_life(owner);
       gone = std::max(gone, asked_[owner].rejoined);
@@ -183,7 +183,7 @@ void Promises::look_up(std::size_t member, std::size_t owner) {
   if (!checkers_.tally("lookups").judges_unless(is_excused)) return;
 
   const auto* const facts =
-      slot ? members.facts().find(*slot, std::to_underlying(core::Topic::services)) : nullptr;
+      slot ? members.facts().find(*slot, std::to_underlying(gossip::Topic::services)) : nullptr;
   if (facts != nullptr && facts->find(common_service)) return;
   checkers_.object("lookups", world_.name(member) + " answers lookups without " +
                                   (slot ? "the services of " : "knowing of ") + world_.name(owner));

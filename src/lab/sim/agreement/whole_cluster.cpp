@@ -45,7 +45,7 @@ WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
   ROLLCALL_CHECK(options.without_directory <= options.members);
   observe(observer);
   first_keys_ = std::make_shared<const seal::KeyRing>(
-      seal::KeyRing::parse(draw_key(prng_), core::Config().cluster).value());
+      seal::KeyRing::parse(draw_key(prng_), gossip::Config().cluster).value());
   for (std::size_t member = 0; member < options.members; ++member) add(options_of(member));
 }
 
@@ -70,7 +70,7 @@ MachineOptions WholeCluster::options_of(std::size_t member) {
 
 std::size_t WholeCluster::add(const MachineOptions& options) {
   const std::size_t member = size();
-  core::Config config = options_.config;
+  gossip::Config config = options_.config;
   config.name = options.name.empty() ? sample::host_name(member) : options.name;
   config.tags = options_.tags;
   if (!options.zone.empty()) config.tags.emplace("zone", options.zone);
@@ -201,9 +201,9 @@ void WholeCluster::persist(std::size_t member, const member::Persist& value) {
 void WholeCluster::store(std::size_t member, const member::Persist& value) {
   DataDirectory& to = machines_[member].directory;
   std::visit(
-      Match{[&](const core::PersistBoot& one) { to.boot = one.boot; },
-            [&](const core::PersistPeers& one) { to.peers = one.peers; },
-            [&](const core::PersistSettings& one) { to.settings = one.settings; },
+      Match{[&](const gossip::PersistBoot& one) { to.boot = one.boot; },
+            [&](const gossip::PersistPeers& one) { to.peers = one.peers; },
+            [&](const gossip::PersistSettings& one) { to.settings = one.settings; },
             [&](const member::PersistServices& one) {
               for (const auto& [id, row] : one.rows) to.services[id] = row;
               std::erase_if(to.services, [](const auto& row) { return row.second.empty(); });
@@ -383,7 +383,7 @@ std::optional<std::size_t> WholeCluster::leader() const {
 
 std::string WholeCluster::why_not_in_cluster(std::size_t member) const {
   if (log(member) == nullptr) return "it does not run";
-  const core::Node& node = local(member).node();
+  const gossip::Node& node = local(member).node();
   const MachineOptions& options = machine(member).options;
   const bool may_bootstrap = options.begins_alone || options.bootstrap_expect > 0;
   return member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);

@@ -57,7 +57,7 @@ struct WholeOptions {
   wire::Tags tags = {{"app.kubernetes.io/name", "rollcall"}};
   Duration election_timeout = consensus::Timing().election_timeout;
   /// The settings of every member. Name, address and tags are filled in.
-  core::Config config = {};
+  gossip::Config config = {};
   /// Unless it is zero, members take turns among three sites that are this far apart, one way.
   Duration distance{};
   /// All join through the first member, as batches require.

@@ -78,7 +78,7 @@ void WholeCluster::finish_leaving(std::size_t member, Instant until) {
   in_process(member, 10ms, [this, member, until](const WholeProcess& process) {
     const bool waits = process.log && !process.log->replica().has_handed_over();
     if (waits && now() < until) return finish_leaving(member, until);
-    command(member, core::LeaveCommand{}, [this, member](const member::Outcome&) {
+    command(member, gossip::LeaveCommand{}, [this, member](const member::Outcome&) {
       in_process(member, 1ms, [this, member](WholeProcess&) { crash(member); });
     });
   });

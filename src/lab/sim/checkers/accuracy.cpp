@@ -9,7 +9,7 @@
 namespace rollcall::sim {
 
 void AccuracyChecker::on_event(const Observation& observation) {
-  if (observation.event.kind != core::EventKind::member_failed) return;
+  if (observation.event.kind != gossip::EventKind::member_failed) return;
   first_said_.try_emplace({observation.event.life.id, observation.event.by}, observation.time);
   const auto target = world_.host_of(observation.event.life.id);
   const bool is_over = !target || has_gone_out(world_.node(*target));
@@ -28,7 +28,7 @@ bool AccuracyChecker::is_excused(HostId target, const Observation& observation) 
 /// To stand aside is a verdict of its own, but not where others have passed one: that life is over
 /// either way. Nor is it one to find that a member which has stood aside is silent.
 bool AccuracyChecker::is_over_by_own_word(HostId target, const Observation& observation) const {
-  if (world_.node(target).phase() != core::Phase::aside) return false;
+  if (world_.node(target).phase() != gossip::Phase::aside) return false;
   const std::string& own = world_.name(target);
   if (observation.event.by != own) return true;
   const LifeId& life = observation.event.life.id;
@@ -44,8 +44,8 @@ bool AccuracyChecker::is_excused_by_trouble(HostId target, const Observation& ob
   const auto sound_since = world_.sound_since(target);
   const bool is_sound = sound_since && observation.time - *sound_since >= grace_;
   if (is_sound) return false;
-  const core::Config& config = world_.node(observation.observer.host).config();
-  const bool has_budget = config.profile == core::Profile::rollcall && config.suspicion;
+  const gossip::Config& config = world_.node(observation.observer.host).config();
+  const bool has_budget = config.profile == gossip::Profile::rollcall && config.suspicion;
   if (!has_budget || troubles_ == nullptr) return true;
   const auto spell = troubles_->last_trouble(target);
   if (!spell) return false;  // its process is new, and was never in trouble
@@ -64,7 +64,7 @@ bool AccuracyChecker::is_excused_by_a_cut(HostId target, const Observation& obse
   };
   if (troubles_ == nullptr) return is_recent(world_.healed_at());
   if (is_recent(troubles_->last_apart(target, observation.observer.host))) return true;
-  const core::Publish& event = observation.event;
+  const gossip::Publish& event = observation.event;
   if (observation.time - first_said_.at({event.life.id, event.by}) > news_time) {
     return order_ != nullptr && !order_->has_met(observation.observer, event);
   }

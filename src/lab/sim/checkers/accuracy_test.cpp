@@ -8,7 +8,7 @@
 namespace rollcall::sim {
 namespace {
 
-using core::EventKind;
+using gossip::EventKind;
 
 constexpr Duration grace = 6s;
 

@@ -14,8 +14,8 @@
 namespace rollcall::sim {
 
 /// The pause that members tolerate.
-inline Duration pause_budget(const core::Config& config) {
-  return config.suspicion_time == Duration::zero() ? core::suspicion_time_auto
+inline Duration pause_budget(const gossip::Config& config) {
+  return config.suspicion_time == Duration::zero() ? gossip::suspicion_time_auto
                                                    : config.suspicion_time;
 }
 
@@ -38,7 +38,7 @@ struct Bounds {
   Duration watch{};
 };
 
-inline Bounds bounds_of(const core::Config& config = {},
+inline Bounds bounds_of(const gossip::Config& config = {},
                         Duration election_timeout = AgreementOptions().election_timeout) {
   using namespace std::chrono_literals;
   const Duration pause = pause_budget(config);

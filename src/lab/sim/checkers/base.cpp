@@ -23,17 +23,17 @@ std::string observer_text(const Observation& observation) {
 
 std::string look_text(const World& world, HostId host) {
   return moment_text(world.now()) + " " + world.name(host) + " (" +
-         std::string(core::to_text(world.node(host).phase())) + ") ";
+         std::string(gossip::to_text(world.node(host).phase())) + ") ";
 }
 
-std::string record_text(const core::Record& record) {
+std::string record_text(const gossip::Record& record) {
   return record.name + "/" + std::to_string(record.life.boot) + " " +
          std::string(wire::to_text(record.state)) + " i" + std::to_string(record.incarnation);
 }
 
-bool has_gone_out(const core::Node& node) {
-  const core::Phase phase = node.phase();
-  return phase == core::Phase::left || phase == core::Phase::conflict;
+bool has_gone_out(const gossip::Node& node) {
+  const gossip::Phase phase = node.phase();
+  return phase == gossip::Phase::left || phase == gossip::Phase::conflict;
 }
 
 void Violations::add(std::string text) {

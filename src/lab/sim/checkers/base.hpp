@@ -40,9 +40,9 @@ std::string observer_text(const Observation& observation);
 /// "12.000345 n3 (joined) "
 std::string look_text(const World& world, HostId host);
 /// "n4/2 failed i3": name, boot counter, state, incarnation.
-std::string record_text(const core::Record& record);
+std::string record_text(const gossip::Record& record);
 
 /// It runs, but is no member: it left, or another has its name.
-bool has_gone_out(const core::Node& node);
+bool has_gone_out(const gossip::Node& node);
 
 }  // namespace rollcall::sim

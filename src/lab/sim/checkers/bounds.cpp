@@ -13,18 +13,18 @@ namespace rollcall::sim {
 namespace {
 
 /// Members whose record says that they must be looked at.
-std::size_t members_in_question(const core::MemberTable& table) {
-  return static_cast<std::size_t>(std::ranges::count_if(table.live(), [&](core::Slot slot) {
-    const core::Record& record = table.at(slot);
-    return record.state == core::State::suspect || record.failed_elsewhere;
+std::size_t members_in_question(const gossip::MemberTable& table) {
+  return static_cast<std::size_t>(std::ranges::count_if(table.live(), [&](gossip::Slot slot) {
+    const gossip::Record& record = table.at(slot);
+    return record.state == gossip::State::suspect || record.failed_elsewhere;
   }));
 }
 
 /// What heartbeats take: in each round a datagram to each of a few, its answer, and answers to
 /// others; none is longer than a datagram, nor than the list of all members.
-std::uint64_t heartbeat_bytes_max(const core::Node& node) {
-  const core::Config& config = node.config();
-  if (config.detector != core::DetectorKind::gossip) return 0;
+std::uint64_t heartbeat_bytes_max(const gossip::Node& node) {
+  const gossip::Config& config = node.config();
+  if (config.detector != gossip::DetectorKind::gossip) return 0;
   constexpr std::size_t datagram_bytes = 1400;
   constexpr std::size_t bytes_around = 300;
   constexpr std::size_t bytes_a_member = 12;
@@ -45,7 +45,7 @@ std::uint64_t longest_record_bytes(const World& world) {
   std::size_t longest = 0;
   for (const HostId host : world.hosts()) {
     if (!world.is_running(host)) continue;
-    const core::MemberTable& table = world.node(host).members();
+    const gossip::MemberTable& table = world.node(host).members();
     const auto self = table.find(world.node(host).life().id);
     if (!self) continue;
     longest = std::max(longest, table.at(*self).name.size() + table.at(*self).tags.size());
@@ -68,9 +68,9 @@ void BoundsChecker::look() {
 }
 
 void BoundsChecker::check_queues(HostId host) {
-  const core::Node& node = world_.node(host);
-  const core::QueueSizes sizes = node.queue_sizes();
-  const core::MemberTable& table = node.members();
+  const gossip::Node& node = world_.node(host);
+  const gossip::QueueSizes sizes = node.queue_sizes();
+  const gossip::MemberTable& table = node.members();
   const auto check = [&](std::size_t size, std::size_t bound, const char* what) {
     if (size <= bound) return;
     violations_.add(look_text(world_, host) + "keeps " + std::to_string(size) + " " + what +
@@ -79,10 +79,10 @@ void BoundsChecker::check_queues(HostId host) {
   check(table.size(), node.config().members_max, "records");
   check(sizes.updates, table.size(), "updates");
   check(sizes.pushes, pushes_always + pushes_a_member_max * table.size(), "pushes");
-  check(sizes.exchanges, core::Exchanges::open_max, "exchanges");
-  check(sizes.helper_tasks, core::HelperDesk::tasks_max, "looks for others");
+  check(sizes.exchanges, gossip::Exchanges::open_max, "exchanges");
+  check(sizes.helper_tasks, gossip::HelperDesk::tasks_max, "looks for others");
   const bool is_by_record =
-      node.config().profile == core::Profile::rollcall && node.config().suspicion;
+      node.config().profile == gossip::Profile::rollcall && node.config().suspicion;
   // Only then is the table worth a walk.
   if (sizes.suspicions > 0 && is_by_record && is_walked(host)) {
     check(sizes.suspicions, members_in_question(table), "suspicions of members without suspicion");
@@ -91,7 +91,7 @@ void BoundsChecker::check_queues(HostId host) {
 
 /// A member that is alone has nobody to tell, and one that is frozen cannot.
 void BoundsChecker::check_drains(HostId host) {
-  const core::Node& node = world_.node(host);
+  const gossip::Node& node = world_.node(host);
   Instant& drained_at = drained_at_[index_of(host)];
   const std::optional<Instant> sound_since = world_.sound_since(host);
   const bool can_tell = node.members().live_count() > 1 && sound_since;

@@ -32,7 +32,7 @@ TEST_F(BoundsCheckerTest, AcceptsAQuietCluster) {
 }
 
 TEST_F(BoundsCheckerTest, ExpectsNoUpdatesOfWhoIsFrozen) {
-  world_.command(n1, core::SetTagsCommand{.tags = {{"role", "db"}}});
+  world_.command(n1, gossip::SetTagsCommand{.tags = {{"role", "db"}}});
   ASSERT_GT(world_.node(n1).queue_sizes().updates, 0U);
   world_.freeze(n1);
 
@@ -72,7 +72,7 @@ class AgreementCheckerTest : public FormedWorldTest {
 
 TEST_F(AgreementCheckerTest, AcceptsMembersThatAgreeAgainSoonEnough) {
   watch(1s);
-  world_.command(n2, core::SetTagsCommand{.tags = {{"rack", "7"}}});
+  world_.command(n2, gossip::SetTagsCommand{.tags = {{"rack", "7"}}});
 
   EXPECT_EQ(watch(20s), "");
 }
@@ -84,7 +84,7 @@ TEST_F(AgreementCheckerTest, ObjectsToADisagreementThatStays) {
     world_.cut(n2, other);
     world_.cut(other, n2);
   }
-  world_.command(n2, core::SetTagsCommand{.tags = {{"rack", "7"}}});
+  world_.command(n2, gossip::SetTagsCommand{.tags = {{"rack", "7"}}});
 
   const std::string objections = watch(20s);
 
@@ -94,7 +94,7 @@ TEST_F(AgreementCheckerTest, ObjectsToADisagreementThatStays) {
 TEST_F(AgreementCheckerTest, ExpectsNoAgreementAcrossAPartition) {
   watch(1s);
   world_.partition({{n2}});
-  world_.command(n2, core::SetTagsCommand{.tags = {{"rack", "7"}}});
+  world_.command(n2, gossip::SetTagsCommand{.tags = {{"rack", "7"}}});
 
   EXPECT_EQ(watch(20s), "");
 }

@@ -11,7 +11,7 @@
 namespace rollcall::sim {
 namespace {
 
-using core::EventKind;
+using gossip::EventKind;
 
 bool is_about_a_life(EventKind kind) {
   return kind != EventKind::name_conflict && kind != EventKind::protocol_warning &&
@@ -22,9 +22,9 @@ bool is_about_a_life(EventKind kind) {
 bool has_left_for_restart(const World& world, const Observation& observation) {
   const auto host = observation.observer.host;
   if (index_of(host) >= world.host_count() || !world.is_running(host)) return false;
-  const core::MemberTable& table = world.node(host).members();
+  const gossip::MemberTable& table = world.node(host).members();
   const auto slot = table.find(observation.event.life.id);
-  return slot && wire::find_tag(table.at(*slot).tags, core::restart_tag);
+  return slot && wire::find_tag(table.at(*slot).tags, gossip::restart_tag);
 }
 
 }  // namespace
@@ -121,7 +121,7 @@ void EventOrderChecker::check_stage(Track& track, const Observation& observation
   track.stage = *next;
 }
 
-bool EventOrderChecker::has_met(const ProcessId& observer, const core::Publish& event) const {
+bool EventOrderChecker::has_met(const ProcessId& observer, const gossip::Publish& event) const {
   const auto found = observers_.find(observer);
   return found != observers_.end() && known(found->second, event.name).life == event.life;
 }
@@ -130,8 +130,8 @@ EventOrderChecker::Observer* EventOrderChecker::comparable(HostId host) {
   const ProcessId id{host, world_.run(host)};
   if (world_.roster(host) == nullptr && !observers_.contains(id)) return nullptr;
   Observer& observer = observer_of(id);
-  const core::Phase phase = world_.node(host).phase();
-  const bool takes_part = phase == core::Phase::joined || phase == core::Phase::alone;
+  const gossip::Phase phase = world_.node(host).phase();
+  const bool takes_part = phase == gossip::Phase::joined || phase == gossip::Phase::alone;
   if (takes_part && !observer.is_out) return &observer;
   observer.is_compared = false;
   return nullptr;
@@ -141,8 +141,8 @@ void EventOrderChecker::compare_with_table(HostId host, const TableChanges& chan
   Observer* observer = comparable(host);
   if (observer == nullptr) return;
   if (changes.is_first || !observer->is_compared) return compare_with_table(host);
-  const core::MemberTable& table = world_.node(host).members();
-  for (const core::Slot slot : changes.slots) {
+  const gossip::MemberTable& table = world_.node(host).members();
+  for (const gossip::Slot slot : changes.slots) {
     if (table.is_used(slot)) compare(*observer, host, table.at(slot));
   }
   for (const std::string& name : changes.gone) check_listed(*observer, host, name);
@@ -156,8 +156,8 @@ void EventOrderChecker::compare_with_table(HostId host) {
 }
 
 void EventOrderChecker::compare_all(const Observer& observer, HostId host) {
-  const core::MemberTable& table = world_.node(host).members();
-  for (const core::Slot slot : table.slots()) compare(observer, host, table.at(slot));
+  const gossip::MemberTable& table = world_.node(host).members();
+  for (const gossip::Slot slot : table.slots()) compare(observer, host, table.at(slot));
   for (const auto& [name, track] : observer.tracks) check_listed(observer, host, name);
 }
 
@@ -168,11 +168,12 @@ void EventOrderChecker::check_listed(const Observer& observer, HostId host,
   violations_.add(look_text(world_, host) + "no longer lists " + name + " and has not told");
 }
 
-void EventOrderChecker::compare(const Observer& observer, HostId host, const core::Record& record) {
+void EventOrderChecker::compare(const Observer& observer, HostId host,
+                                const gossip::Record& record) {
   static constexpr std::array stages = {Stage::alive, Stage::suspect, Stage::failed, Stage::left};
   if (record.name == world_.name(host)) return;
   const Track track = known(observer, record.name);
-  if (track.stage == Stage::unknown && core::is_final(record.state)) return;
+  if (track.stage == Stage::unknown && gossip::is_final(record.state)) return;
   const bool is_told = track.stage == stages[static_cast<std::size_t>(record.state)];
   if (is_told && track.life == record.life) return;
   violations_.add(look_text(world_, host) + "lists " + record_text(record) +
@@ -252,30 +253,31 @@ std::size_t VerdictLog::verdict_count(const LifeId& life) const {
 
 // --- Convergence -----------------------------------------------------------------------------
 
-bool knows_end_of(const core::Node& observer, const LifeId& life) {
+bool knows_end_of(const gossip::Node& observer, const LifeId& life) {
   const auto slot = observer.members().find(life);
-  return !slot || core::is_final(observer.members().at(*slot).state);
+  return !slot || gossip::is_final(observer.members().at(*slot).state);
 }
 
 namespace {
 
 std::string lists_text(const World& world, HostId observer) {
-  return world.name(observer) + " (" + std::string(core::to_text(world.node(observer).phase())) +
+  return world.name(observer) + " (" + std::string(gossip::to_text(world.node(observer).phase())) +
          ") lists ";
 }
 
 /// What the observer has wrong of what one member says of itself; null if nothing. Members of
 /// version 1 know no facts.
-const char* error_in_facts(const core::Node& observer, core::Slot seen, const core::Node& subject) {
+const char* error_in_facts(const gossip::Node& observer, gossip::Slot seen,
+                           const gossip::Node& subject) {
   const bool know_facts =
       std::min(observer.config().protocol, subject.config().protocol) >= wire::protocol_with_facts;
   if (!know_facts) return nullptr;
-  const core::FactTable& truth = subject.members().facts();
-  const core::Slot self = *subject.members().find(subject.life().id);
-  const core::FactTable& known = observer.members().facts();
+  const gossip::FactTable& truth = subject.members().facts();
+  const gossip::Slot self = *subject.members().find(subject.life().id);
+  const gossip::FactTable& known = observer.members().facts();
   if (known.of(seen).size() != truth.of(self).size()) return "without all facts";
-  for (const core::FactList& facts : truth.of(self)) {
-    const core::FactList* const list = known.find(seen, facts.topic());
+  for (const gossip::FactList& facts : truth.of(self)) {
+    const gossip::FactList* const list = known.find(seen, facts.topic());
     if (list == nullptr || list->upto() != facts.upto()) return "with facts of another version";
     if (list->map() != facts.map()) return "with other facts of the same version";
   }
@@ -283,13 +285,13 @@ const char* error_in_facts(const core::Node& observer, core::Slot seen, const co
 }
 
 /// What the observer has wrong about one running member; null if nothing.
-const char* error_about(const core::Node& observer, const core::Node& subject) {
-  const core::MemberTable& table = observer.members();
-  const core::Record& truth = subject.members().at(*subject.members().find(subject.life().id));
+const char* error_about(const gossip::Node& observer, const gossip::Node& subject) {
+  const gossip::MemberTable& table = observer.members();
+  const gossip::Record& truth = subject.members().at(*subject.members().find(subject.life().id));
   const auto slot = table.find(truth.life.id);
   if (!slot) return "not at all, or with another life";
-  const core::Record& seen = table.at(*slot);
-  if (seen.state != core::State::alive) return "as not alive";
+  const gossip::Record& seen = table.at(*slot);
+  if (seen.state != gossip::State::alive) return "as not alive";
   if (seen.incarnation != truth.incarnation) return "with another incarnation";
   if (seen.address != truth.address) return "at another address";
   if (seen.tags != truth.tags) return "with other tags";
@@ -299,9 +301,9 @@ const char* error_about(const core::Node& observer, const core::Node& subject) {
 /// What is seen at a glance: a wrong number of members, another digest than the first one's, or a
 /// suspect, whom digests do not tell from the others.
 std::string gap_at_a_glance(const World& world, const std::vector<HostId>& running) {
-  const core::MemberTable& first = world.node(running.front()).members();
+  const gossip::MemberTable& first = world.node(running.front()).members();
   for (const HostId observer : running) {
-    const core::MemberTable& table = world.node(observer).members();
+    const gossip::MemberTable& table = world.node(observer).members();
     if (table.live_count() != running.size()) {
       return lists_text(world, observer) + std::to_string(table.live_count()) +
              " live members, but " + std::to_string(running.size()) + " run";
@@ -310,9 +312,9 @@ std::string gap_at_a_glance(const World& world, const std::vector<HostId>& runni
       return world.name(observer) + " and " + world.name(running.front()) +
              " have different digests";
     }
-    for (const core::Slot slot : table.live()) {
-      const core::Record& record = table.at(slot);
-      if (record.state != core::State::alive) {
+    for (const gossip::Slot slot : table.live()) {
+      const gossip::Record& record = table.at(slot);
+      if (record.state != gossip::State::alive) {
         return lists_text(world, observer) + record.name + " suspect";
       }
     }

@@ -45,7 +45,7 @@ class EventOrderChecker : public Checker {
   /// Compares with the whole table, whatever has changed.
   void compare_with_table(HostId host);
   /// Whether the observer has told of the life that an event is about, and of no later one.
-  [[nodiscard]] bool has_met(const ProcessId& observer, const core::Publish& event) const;
+  [[nodiscard]] bool has_met(const ProcessId& observer, const gossip::Publish& event) const;
 
  private:
   enum class Stage : std::uint8_t { unknown, alive, suspect, failed, left };
@@ -61,7 +61,7 @@ class EventOrderChecker : public Checker {
     /// Whether all of its table has been compared since it last began to take part.
     bool is_compared = false;
     /// What it began with, until it was out.
-    const core::MemberTable* roster = nullptr;
+    const gossip::MemberTable* roster = nullptr;
     Instant time{};
     std::uint64_t index = 0;
     std::map<std::string, Track, std::less<>> tracks;
@@ -74,14 +74,14 @@ class EventOrderChecker : public Checker {
   /// Null while nothing can be asked of it: it is out, or has said nothing yet.
   [[nodiscard]] Observer* comparable(HostId host);
   void compare_all(const Observer& observer, HostId host);
-  void compare(const Observer& observer, HostId host, const core::Record& record);
+  void compare(const Observer& observer, HostId host, const gossip::Record& record);
   void check_listed(const Observer& observer, HostId host, const std::string& name);
   void check_sequence(Observer& observer, const Observation& observation);
   void check_stage(Track& track, const Observation& observation);
   void begin_life(Track& track, const Observation& observation);
   void reap(const Observer& observer, Track& track, const Observation& observation);
   void object(const Observation& observation, const std::string& why);
-  [[nodiscard]] static std::optional<Stage> next_stage(Stage stage, core::EventKind kind);
+  [[nodiscard]] static std::optional<Stage> next_stage(Stage stage, gossip::EventKind kind);
 
   std::map<ProcessId, Observer> observers_;
 };
@@ -91,19 +91,19 @@ class VerdictLog {
  public:
   void on_event(const Observation& observation);
 
-  [[nodiscard]] std::size_t count(core::EventKind kind) const;
+  [[nodiscard]] std::size_t count(gossip::EventKind kind) const;
   /// The first and the last of all observers' verdicts on a life.
   [[nodiscard]] std::optional<Instant> first_verdict(const LifeId& life) const;
   [[nodiscard]] std::optional<Instant> last_verdict(const LifeId& life) const;
   [[nodiscard]] std::size_t verdict_count(const LifeId& life) const;
 
  private:
-  std::map<core::EventKind, std::size_t> counts_;
+  std::map<gossip::EventKind, std::size_t> counts_;
   std::map<LifeId, std::map<ProcessId, Instant>> verdicts_;
 };
 
 /// Whether the observer no longer lists the life among the living.
-[[nodiscard]] bool knows_end_of(const core::Node& observer, const LifeId& life);
+[[nodiscard]] bool knows_end_of(const gossip::Node& observer, const LifeId& life);
 
 /// Empty when every running member lists exactly the running members, each with its life,
 /// incarnation and address, and none suspect; else the first difference in words.

@@ -15,26 +15,26 @@
 namespace rollcall::sim {
 namespace {
 
-using core::EventKind;
+using gossip::EventKind;
 
 /// Feeds the checker what one observer says, an event a line.
 class EventOrderCheckerTest : public testing::Test {
  protected:
   EventOrderCheckerTest() { world_.add_host(config()); }
 
-  static core::Config config() {
-    core::Config config;
+  static gossip::Config config() {
+    gossip::Config config;
     config.name = "observer";
     return config;
   }
   void say(EventKind kind, const Life& life, const std::string& name = "member") {
-    const core::Publish event{.kind = kind,
-                              .name = name,
-                              .life = life,
-                              .incarnation = 0,
-                              .address = {},
-                              .by = {},
-                              .message = {}};
+    const gossip::Publish event{.kind = kind,
+                                .name = name,
+                                .life = life,
+                                .incarnation = 0,
+                                .address = {},
+                                .by = {},
+                                .message = {}};
     checker_->on_event({Instant{}, {HostId{0}, 1}, ++index_, event});
   }
   [[nodiscard]] bool objects() const { return !checker_->violations().empty(); }
@@ -75,7 +75,7 @@ TEST_F(EventOrderCheckerTest, ObjectsToResurrection) {
       say(EventKind::member_join, first_life);
       say(end, first_life);
       say(kind, first_life);
-      EXPECT_TRUE(objects()) << core::to_text(kind) << " after " << core::to_text(end);
+      EXPECT_TRUE(objects()) << gossip::to_text(kind) << " after " << gossip::to_text(end);
     }
   }
 }
@@ -203,7 +203,8 @@ TEST_F(TableComparisonTest, ObjectsToAMemberThatIsForgottenWithoutAWord) {
 }
 
 TEST_F(TableComparisonTest, HasMetWhoWasThereFromTheBeginning) {
-  const core::Publish event{.kind = EventKind::member_failed, .name = "n2"_host, .life = life(n2)};
+  const gossip::Publish event{
+      .kind = EventKind::member_failed, .name = "n2"_host, .life = life(n2)};
 
   compare();
   say(checker_, n1, EventKind::member_suspect, n3, life(n3));

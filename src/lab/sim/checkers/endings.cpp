@@ -18,7 +18,7 @@ constexpr double share_to_judge = 0.5;
 
 /// The published time-outs: a whole round of probes, the longest suspicion, as much again for one
 /// that must be probed twice.
-Duration swim_bound(const core::Config& config, std::size_t members) {
+Duration swim_bound(const gossip::Config& config, std::size_t members) {
   const double decades = std::max(1.0, std::log10(static_cast<double>(members)));
   const double suspicion =
       config.swim.suspicion_multiplier * config.swim.suspicion_max_multiplier * decades;
@@ -26,21 +26,21 @@ Duration swim_bound(const core::Config& config, std::size_t members) {
 }
 
 /// Twice the time that a heartbeat may stand still, should its member's judges be gone too.
-Duration heartbeat_bound(const core::Config& config, std::size_t members) {
-  if (config.detector != core::DetectorKind::gossip) return Duration::zero();
+Duration heartbeat_bound(const gossip::Config& config, std::size_t members) {
+  if (config.detector != gossip::DetectorKind::gossip) return Duration::zero();
   if (config.fail_time != Duration::zero()) return 2 * config.fail_time;
-  return 2 * core::heartbeat_fail_time({.members = members,
-                                        .fanout = std::max<std::size_t>(config.gossip_fanout, 1),
-                                        .interval = config.gossip_interval});
+  return 2 * gossip::heartbeat_fail_time({.members = members,
+                                          .fanout = std::max<std::size_t>(config.gossip_fanout, 1),
+                                          .interval = config.gossip_interval});
 }
 
 /// Of the members that the observer lists as alive, the share that no cut keeps from answering it.
 double share_not_cut(const World& world, HostId observer) {
   if (world.cuts().empty()) return 1;
-  const core::MemberTable& members = world.node(observer).members();
+  const gossip::MemberTable& members = world.node(observer).members();
   double alive = 0;
   double cut = 0;
-  for (const core::Slot slot : members.live()) {
+  for (const gossip::Slot slot : members.live()) {
     const auto peer = world.host_of(members.at(slot).life.id);
     if (!peer || peer == observer || members.at(slot).state != wire::State::alive) continue;
     ++alive;
@@ -51,8 +51,8 @@ double share_not_cut(const World& world, HostId observer) {
 
 }  // namespace
 
-Duration silence_bound(const core::Config& config, std::size_t members) {
-  if (config.profile == core::Profile::swim) return swim_bound(config, members);
+Duration silence_bound(const gossip::Config& config, std::size_t members) {
+  if (config.profile == gossip::Profile::swim) return swim_bound(config, members);
   return bounds_of(config).silence + heartbeat_bound(config, members);
 }
 
@@ -120,7 +120,7 @@ bool CompletenessChecker::judge(Ending& ending) {
 /// last eight pings must be answered, or two where so many others say that they lose as much
 /// (PROTOCOL.md, "Suspicion"). Where links answer fewer than half, only the others can help.
 bool CompletenessChecker::hears_somebody(HostId observer) {
-  if (world_.node(observer).phase() != core::Phase::joined) return false;
+  if (world_.node(observer).phase() != gossip::Phase::joined) return false;
   if (world_.node(observer).members().live_count() <= 2) return true;
   HostId& heard = tracks_[index_of(observer)].heard;
   const double not_cut = share_not_cut(world_, observer);
@@ -135,20 +135,20 @@ bool CompletenessChecker::hears_somebody(HostId observer) {
     if (is_clear(heard)) return true;
     if (hears(observer, heard)) ++faint;
   }
-  return faint >= core::PathHealth::reporters_needed;
+  return faint >= gossip::PathHealth::reporters_needed;
 }
 
 bool CompletenessChecker::hears(HostId observer, HostId peer) const {
   if (peer == observer || !world_.sound_since(peer)) return false;
   if (!world_.are_connected(observer, peer)) return false;
-  const core::Node& own = world_.node(observer);
-  const core::Node& other = world_.node(peer);
-  if (other.phase() != core::Phase::joined) return false;
+  const gossip::Node& own = world_.node(observer);
+  const gossip::Node& other = world_.node(peer);
+  if (other.phase() != gossip::Phase::joined) return false;
   return !knows_end_of(own, other.life().id) || !knows_end_of(other, own.life().id);
 }
 
 Duration CompletenessChecker::bound(const Ending& ending, HostId observer) const {
-  const core::Node& node = world_.node(observer);
+  const gossip::Node& node = world_.node(observer);
   const Duration silence = bounds_.silence != Duration::zero()
                                ? bounds_.silence
                                : silence_bound(node.config(), node.members().size());
@@ -159,8 +159,8 @@ Duration CompletenessChecker::bound(const Ending& ending, HostId observer) const
 // --- DepartureChecker ------------------------------------------------------------------------
 
 void DepartureChecker::on_event(const Observation& observation) {
-  if (observation.event.kind == core::EventKind::member_leave) note_departure(observation);
-  if (observation.event.kind == core::EventKind::member_failed) on_verdict(observation);
+  if (observation.event.kind == gossip::EventKind::member_leave) note_departure(observation);
+  if (observation.event.kind == gossip::EventKind::member_failed) on_verdict(observation);
 }
 
 void DepartureChecker::on_verdict(const Observation& observation) {

@@ -30,7 +30,7 @@ struct EndingBounds {
 /// The longest that members of this configuration may take to miss one that went silent: a probe
 /// interval, the waits of a probe, the longest suspicion, and room for members that went
 /// together.
-[[nodiscard]] Duration silence_bound(const core::Config& config, std::size_t members);
+[[nodiscard]] Duration silence_bound(const gossip::Config& config, std::size_t members);
 
 /// Every end of a life is known, within its bound, to every member that could know: that has been
 /// sound and not alone for so long. A fault of that member, or of one of its paths, starts

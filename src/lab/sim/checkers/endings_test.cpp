@@ -10,7 +10,7 @@
 namespace rollcall::sim {
 namespace {
 
-using core::EventKind;
+using gossip::EventKind;
 
 // --- CompletenessChecker ---------------------------------------------------------------------
 

@@ -8,27 +8,27 @@
 namespace rollcall::sim {
 namespace {
 
-const core::FactTable::Lists& own_facts(const core::Node& node) {
-  const core::MemberTable& table = node.members();
+const gossip::FactTable::Lists& own_facts(const gossip::Node& node) {
+  const gossip::MemberTable& table = node.members();
   return table.facts().of(*table.find(node.life().id));
 }
 
-bool is_coordinate(const core::FactList& facts) {
-  return core::Topic{facts.topic()} == core::Topic::coordinates;
+bool is_coordinate(const gossip::FactList& facts) {
+  return gossip::Topic{facts.topic()} == gossip::Topic::coordinates;
 }
 
 /// Above this many members, coordinates take minutes to spread (docs/services.md).
 constexpr std::size_t quick_coordinates_max = 128;
 
-bool has_slow_coordinates(const core::Node& node) {
+bool has_slow_coordinates(const gossip::Node& node) {
   return node.members().live_count() > quick_coordinates_max &&
          std::ranges::any_of(own_facts(node), is_coordinate);
 }
 
-bool knows_all_but_coordinates(const core::Node& observer, const core::Node& owner) {
-  const core::Slot slot = observer.members().find(owner.life().id).value();
-  return std::ranges::all_of(own_facts(owner), [&](const core::FactList& said) {
-    const core::FactList* const known = observer.members().facts().find(slot, said.topic());
+bool knows_all_but_coordinates(const gossip::Node& observer, const gossip::Node& owner) {
+  const gossip::Slot slot = observer.members().find(owner.life().id).value();
+  return std::ranges::all_of(own_facts(owner), [&](const gossip::FactList& said) {
+    const gossip::FactList* const known = observer.members().facts().find(slot, said.topic());
     return is_coordinate(said) || (known != nullptr && known->upto() == said.upto());
   });
 }
@@ -37,12 +37,12 @@ bool knows_all_but_coordinates(const core::Node& observer, const core::Node& own
 
 /// How the observer's copy contradicts the owner; empty if it does not, or is only older.
 std::string FactsChecker::other_word_than(HostId owner, HostId observer) const {
-  const core::Node& node = world_.node(owner);
-  const core::MemberTable& seen = world_.node(observer).members();
+  const gossip::Node& node = world_.node(owner);
+  const gossip::MemberTable& seen = world_.node(observer).members();
   const auto slot = seen.find(node.life().id);
   if (!slot) return {};
-  for (const core::FactList& said : own_facts(node)) {
-    const core::FactList* const known = seen.facts().find(*slot, said.topic());
+  for (const gossip::FactList& said : own_facts(node)) {
+    const gossip::FactList* const known = seen.facts().find(*slot, said.topic());
     if (known != nullptr && known->upto() == said.upto() && known->map() != said.map()) {
       return world_.name(observer) + " has of " + world_.name(owner) + " at version " +
              std::to_string(said.upto()) + " what it never said";
@@ -52,8 +52,8 @@ std::string FactsChecker::other_word_than(HostId owner, HostId observer) const {
 }
 
 std::string FactsChecker::gap(HostId one, HostId other) const {
-  const core::Node& first = world_.node(one);
-  const core::Node& second = world_.node(other);
+  const gossip::Node& first = world_.node(one);
+  const gossip::Node& second = world_.node(other);
   if (std::min(first.config().protocol, second.config().protocol) < wire::protocol_with_facts) {
     return {};
   }
@@ -66,7 +66,7 @@ void FactsChecker::look() {
   std::uint64_t changes = 0;
   for (const HostId host : world_.hosts()) {
     if (!world_.is_running(host)) continue;
-    for (const core::FactList& said : own_facts(world_.node(host))) changes += said.upto();
+    for (const gossip::FactList& said : own_facts(world_.node(host))) changes += said.upto();
   }
   if (changes != changes_) wait_anew();
   changes_ = changes;

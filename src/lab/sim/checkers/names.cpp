@@ -15,7 +15,7 @@ void NameChecker::look() {
     if (track.run != world_.run(host)) {
       track = {.run = world_.run(host), .started = world_.now(), .joined = never};
     }
-    if (world_.node(host).phase() != core::Phase::joined) {
+    if (world_.node(host).phase() != gossip::Phase::joined) {
       track.joined = never;
     } else if (track.joined == never) {
       track.joined = world_.now();
@@ -24,7 +24,7 @@ void NameChecker::look() {
 }
 
 void NameChecker::on_event(const Observation& observation) {
-  if (observation.event.kind != core::EventKind::member_join) return;
+  if (observation.event.kind != gossip::EventKind::member_join) return;
   const auto newcomer = world_.host_of(observation.event.life.id);
   if (!newcomer || *newcomer == observation.observer.host) return;
   ++tally_.judged;

@@ -8,7 +8,7 @@
 namespace rollcall::sim {
 namespace {
 
-using core::EventKind;
+using gossip::EventKind;
 
 class NameCheckerTest : public FormedWorldTest {
  protected:

@@ -16,13 +16,13 @@ void RecordChecker::forget(HostId host) {
 }
 
 std::optional<TableChanges> RecordChecker::look_at(HostId host) {
-  const core::Phase phase = world_.node(host).phase();
-  if (phase == core::Phase::leaving || has_gone_out(world_.node(host))) {
+  const gossip::Phase phase = world_.node(host).phase();
+  if (phase == gossip::Phase::leaving || has_gone_out(world_.node(host))) {
     forget(host);
     return std::nullopt;
   }
   Observer& own = observer_of(host);
-  const core::MemberTable& table = world_.node(host).members();
+  const gossip::MemberTable& table = world_.node(host).members();
   const bool is_new = own.run != world_.run(host);
   if (!is_new && own.version == table.version()) return std::nullopt;
   if (is_new) {
@@ -34,26 +34,26 @@ std::optional<TableChanges> RecordChecker::look_at(HostId host) {
   changes.slots = tables_.take_changed_members(host);
   changes.is_first = is_new && own.roster == nullptr;
   if (changes.is_first) changes.slots = table.slots();
-  for (const core::Slot slot : changes.slots) look_at(host, own, slot, changes);
+  for (const gossip::Slot slot : changes.slots) look_at(host, own, slot, changes);
   return changes;
 }
 
 std::optional<RecordChecker::Seen> RecordChecker::before(const Observer& observer,
-                                                         core::Slot slot) {
+                                                         gossip::Slot slot) {
   const auto found = observer.seen.find(slot);
   if (found != observer.seen.end()) {
     return found->second.name.empty() ? std::nullopt : std::optional(found->second);
   }
-  if (observer.roster == nullptr || core::index_of(slot) >= observer.roster->size()) {
+  if (observer.roster == nullptr || gossip::index_of(slot) >= observer.roster->size()) {
     return std::nullopt;
   }
-  const core::Record& record = observer.roster->at(slot);
+  const gossip::Record& record = observer.roster->at(slot);
   return Seen{record.name, record.standing()};
 }
 
-void RecordChecker::look_at(HostId host, Observer& observer, core::Slot slot,
+void RecordChecker::look_at(HostId host, Observer& observer, gossip::Slot slot,
                             TableChanges& changes) {
-  const core::MemberTable& table = world_.node(host).members();
+  const gossip::MemberTable& table = world_.node(host).members();
   const std::optional<Seen> was = before(observer, slot);
   const std::string name = table.is_used(slot) ? table.at(slot).name : std::string{};
   if (was && was->name != name) changes.gone.push_back(was->name);
@@ -61,7 +61,7 @@ void RecordChecker::look_at(HostId host, Observer& observer, core::Slot slot,
     observer.seen[slot] = {};
     return;
   }
-  const core::Record& record = table.at(slot);
+  const gossip::Record& record = table.at(slot);
   check_incarnation(host, record);
   if (was && was->name == name) compare(host, was->standing, record);
   observer.seen[slot] = {name, record.standing()};
@@ -70,44 +70,46 @@ void RecordChecker::look_at(HostId host, Observer& observer, core::Slot slot,
 void RecordChecker::look_at_all_of(HostId host) {
   const Observer& own = observer_of(host);
   if (own.run != world_.run(host)) return;
-  const core::MemberTable& table = world_.node(host).members();
-  for (const core::Slot slot : table.slots()) {
-    const core::Record& record = table.at(slot);
+  const gossip::MemberTable& table = world_.node(host).members();
+  for (const gossip::Slot slot : table.slots()) {
+    const gossip::Record& record = table.at(slot);
     const std::optional<Seen> was = before(own, slot);
     if (was && was->name == record.name) compare(host, was->standing, record);
     check_incarnation(host, record);
   }
 }
 
-const char* RecordChecker::objection(const core::Standing& before, const core::Standing& now) {
+const char* RecordChecker::objection(const gossip::Standing& before, const gossip::Standing& now) {
   if (now.life < before.life) return "an earlier life replaces a later one";
   if (now.life != before.life) return nullptr;
-  if (core::is_final(before.state)) {
-    if (core::is_live(now.state)) return "a life that was over is back";
-    return before.state == core::State::left && now.state == core::State::failed
+  if (gossip::is_final(before.state)) {
+    if (gossip::is_live(now.state)) return "a life that was over is back";
+    return before.state == gossip::State::left && now.state == gossip::State::failed
                ? "a departure became a failure"
                : nullptr;
   }
-  if (core::is_final(now.state)) return nullptr;
+  if (gossip::is_final(now.state)) return nullptr;
   if (now.incarnation < before.incarnation) return "the incarnation fell";
-  const bool is_lifted = before.state == core::State::suspect && now.state == core::State::alive;
+  const bool is_lifted =
+      before.state == gossip::State::suspect && now.state == gossip::State::alive;
   return is_lifted && now.incarnation == before.incarnation
              ? "a suspicion was lifted without a higher incarnation"
              : nullptr;
 }
 
-void RecordChecker::compare(HostId host, const core::Standing& before, const core::Record& now) {
+void RecordChecker::compare(HostId host, const gossip::Standing& before,
+                            const gossip::Record& now) {
   ++tally_.judged;
   const char* why = objection(before, now.standing());
   if (why == nullptr) return;
   violations_.add(look_text(world_, host) + "lists " + record_text(now) + ": " + why);
 }
 
-void RecordChecker::check_incarnation(HostId host, const core::Record& record) {
+void RecordChecker::check_incarnation(HostId host, const gossip::Record& record) {
   const auto owner = world_.host_of(record.life.id);
-  if (!owner || core::is_final(record.state)) return;
-  const core::MemberTable& own = world_.node(*owner).members();
-  const core::Record& truth = own.at(*own.find(record.life.id));
+  if (!owner || gossip::is_final(record.state)) return;
+  const gossip::MemberTable& own = world_.node(*owner).members();
+  const gossip::Record& truth = own.at(*own.find(record.life.id));
   if (record.incarnation <= truth.incarnation) return;
   violations_.add(look_text(world_, host) + "lists " + record_text(record) +
                   ", which it never reached itself");

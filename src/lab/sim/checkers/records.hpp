@@ -21,7 +21,7 @@ namespace rollcall::sim {
 struct TableChanges {
   /// The first look, or the first after it was out: everything is new.
   bool is_first = false;
-  std::vector<core::Slot> slots;
+  std::vector<gossip::Slot> slots;
   /// Names that had a record in a slot that has another's now, or nobody's.
   std::vector<std::string> gone;
 };
@@ -47,29 +47,29 @@ class RecordChecker : public Checker {
   /// The member goes out: it forgets the living, and may meet others in another cluster.
   void forget(HostId host);
   /// Why one record of a name may not follow another; null if it may.
-  [[nodiscard]] static const char* objection(const core::Standing& before,
-                                             const core::Standing& now);
+  [[nodiscard]] static const char* objection(const gossip::Standing& before,
+                                             const gossip::Standing& now);
 
  private:
   struct Seen {
     std::string name;  // empty: the slot was not in use
-    core::Standing standing{};
+    gossip::Standing standing{};
   };
   struct Observer {
     std::uint32_t run = 0;
     std::uint32_t was_out_in_run = 0;
     std::uint64_t version = 0;
     /// What it began with is not in `seen` until it changes.
-    const core::MemberTable* roster = nullptr;
-    std::unordered_map<core::Slot, Seen> seen{};  // looked up only, never iterated
+    const gossip::MemberTable* roster = nullptr;
+    std::unordered_map<gossip::Slot, Seen> seen{};  // looked up only, never iterated
   };
 
   [[nodiscard]] Observer& observer_of(HostId host);
   /// What was in the slot at the last look; nothing if nothing was.
-  [[nodiscard]] static std::optional<Seen> before(const Observer& observer, core::Slot slot);
-  void look_at(HostId host, Observer& observer, core::Slot slot, TableChanges& changes);
-  void compare(HostId host, const core::Standing& before, const core::Record& now);
-  void check_incarnation(HostId host, const core::Record& record);
+  [[nodiscard]] static std::optional<Seen> before(const Observer& observer, gossip::Slot slot);
+  void look_at(HostId host, Observer& observer, gossip::Slot slot, TableChanges& changes);
+  void compare(HostId host, const gossip::Standing& before, const gossip::Record& now);
+  void check_incarnation(HostId host, const gossip::Record& record);
 
   World& tables_;  // the world, to take their changes from
   std::vector<Observer> observers_;

@@ -12,8 +12,8 @@
 namespace rollcall::sim {
 namespace {
 
-using core::Standing;
-using core::State;
+using gossip::Standing;
+using gossip::State;
 
 Standing standing(const Life& life, std::uint32_t incarnation, State state) {
   return {.life = life, .incarnation = incarnation, .state = state};
@@ -110,14 +110,14 @@ TEST_F(RecordCheckerTest, AcceptsTheLifeOfAHealthyCluster) {
 TEST_F(RecordCheckerTest, TellsWhatHasChangedAndNothingElse) {
   ASSERT_TRUE(checker_.look_at(n1));
   EXPECT_FALSE(checker_.look_at(n1));
-  world_.command(n2, core::SetTagsCommand{.tags = {{"rack", "7"}}});
+  world_.command(n2, gossip::SetTagsCommand{.tags = {{"rack", "7"}}});
   world_.run_for(2s);
 
   const auto changes = checker_.look_at(n1);
 
   ASSERT_TRUE(changes);
   EXPECT_FALSE(changes->is_first);
-  const core::Slot slot = *world_.node(n1).members().find("n2"_host);
+  const gossip::Slot slot = *world_.node(n1).members().find("n2"_host);
   EXPECT_TRUE(std::ranges::find(changes->slots, slot) != changes->slots.end());
   EXPECT_TRUE(changes->gone.empty());
 }

@@ -35,10 +35,10 @@ void CheckerSet::on_event(const Observation& observation) {
   departures_.on_event(observation);
   settings_.on_event(observation);
   const HostId host = observation.observer.host;
-  const core::EventKind kind = observation.event.kind;
+  const gossip::EventKind kind = observation.event.kind;
   const bool goes_out =
       observation.event.name == world_.name(host) &&
-      (kind == core::EventKind::member_leave || kind == core::EventKind::name_conflict);
+      (kind == gossip::EventKind::member_leave || kind == gossip::EventKind::name_conflict);
   // The next look may be after it has come in again.
   if (goes_out) records_.forget(host);
   names_.on_event(observation);

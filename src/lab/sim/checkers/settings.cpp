@@ -9,7 +9,7 @@ namespace rollcall::sim {
 namespace {
 
 std::string version_text(const World& world, HostId host) {
-  const core::SettingsVersion& version = world.node(host).settings().version;
+  const gossip::SettingsVersion& version = world.node(host).settings().version;
   return world.name(host) + " has settings " + std::to_string(version.number) + " of " +
          world.names().text(version.origin);
 }
@@ -17,16 +17,16 @@ std::string version_text(const World& world, HostId host) {
 }  // namespace
 
 void SettingsChecker::on_event(const Observation& observation) {
-  if (observation.event.kind != core::EventKind::protocol_changed) return;
-  const core::SettingsVersion& version = observation.event.settings.front().to.version;
+  if (observation.event.kind != gossip::EventKind::protocol_changed) return;
+  const gossip::SettingsVersion& version = observation.event.settings.front().to.version;
   if (version <= newest_) return;
   newest_ = version;
   wait_anew();
 }
 
 std::string SettingsChecker::gap(HostId one, HostId other) const {
-  const core::VersionedSettings& mine = world_.node(one).settings();
-  const core::VersionedSettings& theirs = world_.node(other).settings();
+  const gossip::VersionedSettings& mine = world_.node(one).settings();
+  const gossip::VersionedSettings& theirs = world_.node(other).settings();
   const bool is_own = mine.version.number == 0 || mine.is_local || theirs.is_local;
   if (mine.version == theirs.version && (is_own || mine.settings == theirs.settings)) return {};
   return version_text(world_, one) + ", " + version_text(world_, other) +

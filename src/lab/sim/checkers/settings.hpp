@@ -28,7 +28,7 @@ class SettingsChecker : public GapChecker {
   /// How two of them differ; empty if not.
   [[nodiscard]] std::string gap(HostId one, HostId other) const;
 
-  core::SettingsVersion newest_;
+  gossip::SettingsVersion newest_;
 };
 
 }  // namespace rollcall::sim

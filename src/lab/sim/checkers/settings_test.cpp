@@ -22,10 +22,10 @@ class SettingsCheckerTest : public testing::Test {
   }
 
   World& world() { return cluster_.world(); }
-  void change(HostId host, core::SettingsScope scope = core::SettingsScope::cluster) {
-    world().command(host, core::ChangeSettingsCommand{.change = {.suspicion_time = 3s},
-                                                      .scope = scope,
-                                                      .expected_number = std::nullopt});
+  void change(HostId host, gossip::SettingsScope scope = gossip::SettingsScope::cluster) {
+    world().command(host, gossip::ChangeSettingsCommand{.change = {.suspicion_time = 3s},
+                                                        .scope = scope,
+                                                        .expected_number = std::nullopt});
   }
   void run_and_look(Duration duration) {
     const Instant end = world().now() + duration;
@@ -73,7 +73,7 @@ TEST_F(SettingsCheckerTest, WaitsForThoseWhoAreApart) {
 }
 
 TEST_F(SettingsCheckerTest, LeavesAMemberItsOwnSettings) {
-  change(HostId{1}, core::SettingsScope::local);
+  change(HostId{1}, gossip::SettingsScope::local);
   run_and_look(10s);
 
   EXPECT_EQ(checker_.violations().text(), "");

@@ -30,7 +30,7 @@ void TroubleLog::follow(HostId host) {
     track.still_since = still_since_ = world_.now();
   }
   if (!runs) return;
-  const core::Node& node = world_.node(host);
+  const gossip::Node& node = world_.node(host);
   if (node.life().id != track.life || node.phase() != track.phase) {
     track.life = node.life().id;
     track.phase = node.phase();

@@ -61,7 +61,7 @@ class TroubleLog {
     std::uint32_t run = 0;
     bool ran = false;
     LifeId life;
-    core::Phase phase{};
+    gossip::Phase phase{};
     bool was_sound = true;
     std::optional<Spell> spell;
     Instant calm_since{};

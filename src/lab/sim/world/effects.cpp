@@ -17,45 +17,46 @@ constexpr Duration lookup_time = 1ms;
 
 }  // namespace
 
-void World::perform(Process& process, const core::Effect& effect) {
+void World::perform(Process& process, const gossip::Effect& effect) {
   if (options_.transcript != nullptr) note_effect(process, effect);
-  if (const auto* send = std::get_if<core::SendDatagram>(&effect)) {
+  if (const auto* send = std::get_if<gossip::SendDatagram>(&effect)) {
     send_datagram(process, *send);  // what most of them are
     return;
   }
   const ProcessId id = process.id;
-  const auto bytes = [this](core::Slice slice) { return effects_.bytes(slice); };
+  const auto bytes = [this](gossip::Slice slice) { return effects_.bytes(slice); };
   std::visit(
-      Match{[](const core::SendDatagram&) {},
-            [&](const core::StartExchange& start) { start_exchange(process, start); },
-            [&](const core::ContinueExchange& more) {
-              streams_.continue_exchange(id, more.id, bytes(more.frame), more.timeout);
-            },
-            [&](const core::EndExchange& end) { streams_.end_exchange(id, end.id); },
-            [&](const core::Reply& reply) {
-              streams_.reply(id, reply.id, bytes(reply.frame), reply.then);
-            },
-            [&](const core::OpenWatch& open) {
-              streams_.open_watch(id, open.id, open.to, bytes(open.frame), open.timeout);
-            },
-            [&](const core::CloseWatch& close) { streams_.close_watch(id, close.id); },
-            [&](const core::OpenLink& open) { streams_.open_link(id, open); },
-            [&](const core::CloseLink& close) { streams_.close_link(id, close.id); },
-            [&](const core::CastDatagram& cast) { cast_datagram(process, cast); },
-            [&](const core::Resolve& question) { resolve(process, question); },
-            [&](const core::ReadHosts&) { read_hosts(process); },
-            [&](const core::PersistSettings& kept) { at(id.host).saved_settings = kept.settings; },
-            [&](const core::PersistBoot& boot) { at(id.host).saved_boot = boot.boot; },
-            [&](const core::PersistPeers& peers) { at(id.host).saved_peers = peers.peers; },
-            [](const core::FactsTold&) {},
-            [&](const core::Publish& event) { publish(process, event); },
-            [&](const core::CommandDone& done) {
-              if (process.light) outcomes_[static_cast<std::uint64_t>(done.id)] = done;
-            }},
+      Match{
+          [](const gossip::SendDatagram&) {},
+          [&](const gossip::StartExchange& start) { start_exchange(process, start); },
+          [&](const gossip::ContinueExchange& more) {
+            streams_.continue_exchange(id, more.id, bytes(more.frame), more.timeout);
+          },
+          [&](const gossip::EndExchange& end) { streams_.end_exchange(id, end.id); },
+          [&](const gossip::Reply& reply) {
+            streams_.reply(id, reply.id, bytes(reply.frame), reply.then);
+          },
+          [&](const gossip::OpenWatch& open) {
+            streams_.open_watch(id, open.id, open.to, bytes(open.frame), open.timeout);
+          },
+          [&](const gossip::CloseWatch& close) { streams_.close_watch(id, close.id); },
+          [&](const gossip::OpenLink& open) { streams_.open_link(id, open); },
+          [&](const gossip::CloseLink& close) { streams_.close_link(id, close.id); },
+          [&](const gossip::CastDatagram& cast) { cast_datagram(process, cast); },
+          [&](const gossip::Resolve& question) { resolve(process, question); },
+          [&](const gossip::ReadHosts&) { read_hosts(process); },
+          [&](const gossip::PersistSettings& kept) { at(id.host).saved_settings = kept.settings; },
+          [&](const gossip::PersistBoot& boot) { at(id.host).saved_boot = boot.boot; },
+          [&](const gossip::PersistPeers& peers) { at(id.host).saved_peers = peers.peers; },
+          [](const gossip::FactsTold&) {},
+          [&](const gossip::Publish& event) { publish(process, event); },
+          [&](const gossip::CommandDone& done) {
+            if (process.light) outcomes_[static_cast<std::uint64_t>(done.id)] = done;
+          }},
       effect);
 }
 
-void World::start_exchange(const Process& process, const core::StartExchange& effect) {
+void World::start_exchange(const Process& process, const gossip::StartExchange& effect) {
   const ByteVector question = member::is_query(effect.id)
                                   ? process.whole->question(effect.id, {}, process.local(now()))
                                   : ByteVector();
@@ -64,15 +65,15 @@ void World::start_exchange(const Process& process, const core::StartExchange& ef
                           effect.timeout);
 }
 
-void World::note_effect(const Process& process, const core::Effect& effect) {
+void World::note_effect(const Process& process, const gossip::Effect& effect) {
   const std::string& self = name(process.id.host);
   const std::uint32_t cluster = wire::cluster_hash(at(process.id.host).config.cluster);
   const std::string text = effect_text(effect, effects_, self, cluster, names_);
   note(text.starts_with(self + " -> ") ? text : self + ": " + text);
 }
 
-void World::send_datagram(Process& process, const core::SendDatagram& effect) {
-  if (effect.link != core::LinkId::none) {
+void World::send_datagram(Process& process, const gossip::SendDatagram& effect) {
+  if (effect.link != gossip::LinkId::none) {
     return streams_.send_on_link(process.id, effect.link, effects_.bytes(effect.payload));
   }
   const auto target = fabric_.host_at(effect.to);
@@ -85,7 +86,7 @@ void World::send_datagram(Process& process, const core::SendDatagram& effect) {
 }
 
 /// All hosts are on one LAN: those that take part in finding members there hear it.
-void World::cast_datagram(Process& process, const core::CastDatagram& effect) {
+void World::cast_datagram(Process& process, const gossip::CastDatagram& effect) {
   if (!at(process.id.host).config.broadcast) return;
   const Bytes bytes = effects_.bytes(effect.payload);
   for (const HostId host : hosts()) {
@@ -115,7 +116,7 @@ void World::launch(const Process& process, HostId target, const Address& to, Byt
   fabric_.queue().push(now() + delay, DueKind::datagram, slot);
 }
 
-void World::resolve(Process& process, const core::Resolve& effect) {
+void World::resolve(Process& process, const gossip::Resolve& effect) {
   std::vector<Address> found;
   if (const auto numeric = parse_address(to_text(effect.host_port))) {
     found.push_back(*numeric);
@@ -127,7 +128,7 @@ void World::resolve(Process& process, const core::Resolve& effect) {
       lookup_time, [this, id = process.id, question = effect.id, addresses = std::move(found)] {
         deliver(id, Source::wire, [question, addresses](const Turn& turn) {
           const auto error =
-              addresses.empty() ? core::ResolveError::not_found : core::ResolveError::none;
+              addresses.empty() ? gossip::ResolveError::not_found : gossip::ResolveError::none;
           turn.give([&](auto& to, auto local, auto& effects) {
             to.on_resolved(question, addresses, error, local, effects);
           });
@@ -143,7 +144,7 @@ void World::read_hosts(Process& process) {
   });
 }
 
-void World::publish(Process& process, const core::Publish& effect) {
+void World::publish(Process& process, const gossip::Publish& effect) {
   const Observation observation{now(), process.id, ++process.published, effect};
   for (const auto& sink : sinks_) sink(observation);
 }

@@ -29,7 +29,7 @@ class WorldFaultsTest : public testing::Test {
   void TearDown() override { EXPECT_EQ(cluster_ ? cluster_->violations() : "", ""); }
 
   [[nodiscard]] World& world() { return cluster_->world(); }
-  [[nodiscard]] std::size_t count(core::EventKind kind) const {
+  [[nodiscard]] std::size_t count(gossip::EventKind kind) const {
     return cluster_->verdicts().count(kind);
   }
 
@@ -38,7 +38,7 @@ class WorldFaultsTest : public testing::Test {
                                      std::uint32_t to_end) {
     Duration slowest{};
     for (std::uint32_t i = from; i < from_end; ++i) {
-      const core::MemberTable& members = world().node(HostId{i}).members();
+      const gossip::MemberTable& members = world().node(HostId{i}).members();
       for (std::uint32_t j = to; j < to_end; ++j) {
         slowest = std::max(slowest, members.at(*members.find(cluster_->life(HostId{j}).id)).rtt);
       }
@@ -61,7 +61,7 @@ TEST_F(WorldFaultsTest, AFarZoneIsAsLiveAsANearOne) {
   ASSERT_EQ(cluster_->form(), "");
   world().run_for(120s);
 
-  EXPECT_EQ(count(core::EventKind::member_failed), 0U);
+  EXPECT_EQ(count(gossip::EventKind::member_failed), 0U);
   EXPECT_GE(slowest_rtt(0, 5, 5, 10), 160ms);
   EXPECT_LT(slowest_rtt(0, 5, 0, 5), 2ms);
   EXPECT_LT(slowest_rtt(5, 10, 5, 10), 2ms);
@@ -75,7 +75,7 @@ TEST_F(WorldFaultsTest, AMemberWithoutAWayToOneOtherIsHeldByAll) {
   world().cut(n1, n0);
   world().run_for(60s);
 
-  EXPECT_EQ(count(core::EventKind::member_failed), 0U);
+  EXPECT_EQ(count(gossip::EventKind::member_failed), 0U);
 }
 
 TEST_F(WorldFaultsTest, AFullLineDropsDatagramsAndTheMemberBearsIt) {
@@ -87,7 +87,7 @@ TEST_F(WorldFaultsTest, AFullLineDropsDatagramsAndTheMemberBearsIt) {
 
   EXPECT_GT(world().dropped_at_line(n1), 10U);
   EXPECT_EQ(world().dropped_at_line(n0), 0U);
-  EXPECT_EQ(count(core::EventKind::member_failed), 9U);
+  EXPECT_EQ(count(gossip::EventKind::member_failed), 9U);
   world().set_bandwidth(n1, {});
   EXPECT_EQ(cluster_->converge(10s), "");
 }
@@ -99,7 +99,7 @@ TEST_F(WorldFaultsTest, ANarrowLineMakesStreamsSlow) {
     const Instant since = world().now();
     world().start(joiner, {world().seed_of(n1)});
     EXPECT_TRUE(world().run_until(
-        [&] { return world().node(joiner).phase() == core::Phase::joined; }, 60s, 1ms));
+        [&] { return world().node(joiner).phase() == gossip::Phase::joined; }, 60s, 1ms));
     return world().now() - since;
   };
   EXPECT_LT(joining_time(), 20ms);
@@ -120,7 +120,7 @@ TEST_F(WorldFaultsTest, ALineThatCarriesWhatAMemberSaysDropsNothing) {
   world().run_for(60s);
 
   EXPECT_EQ(world().dropped_at_line(n1), 0U);
-  EXPECT_EQ(count(core::EventKind::member_failed), 9U);
+  EXPECT_EQ(count(gossip::EventKind::member_failed), 9U);
 }
 
 TEST_F(WorldFaultsTest, ADriftingClockMattersLittle) {
@@ -129,8 +129,8 @@ TEST_F(WorldFaultsTest, ADriftingClockMattersLittle) {
     world().set_drift(n1, ppm);
     world().set_drift(HostId{4}, -ppm);
     world().run_for(120s);
-    EXPECT_EQ(count(core::EventKind::member_failed), 0U) << ppm;
-    EXPECT_EQ(count(core::EventKind::member_suspect), 0U) << ppm;
+    EXPECT_EQ(count(gossip::EventKind::member_failed), 0U) << ppm;
+    EXPECT_EQ(count(gossip::EventKind::member_suspect), 0U) << ppm;
 
     const LifeId life = cluster_->life(HostId{5}).id;
     const Instant since = world().now();
@@ -163,7 +163,8 @@ TEST_F(WorldFaultsTest, AMonotonicClockThatJumpsIsAPauseOfItsOwn) {
   world().observe([&](const Observation& observation) {
     const auto kind = observation.event.kind;
     accusations +=
-        kind == core::EventKind::member_suspect || kind == core::EventKind::member_failed ? 1 : 0;
+        kind == gossip::EventKind::member_suspect || kind == gossip::EventKind::member_failed ? 1
+                                                                                              : 0;
   });
 
   for (const Duration by : {Duration(1s), Duration(60s), Duration(24h)}) {
@@ -180,7 +181,7 @@ class Diary {
  public:
   void follow(World& world) {
     world.observe([this](const Observation& observation) {
-      const core::Publish& event = observation.event;
+      const gossip::Publish& event = observation.event;
       write(observation.observer.host, observation.time,
             std::to_string(static_cast<int>(event.kind)) + " " + event.name);
     });
@@ -205,7 +206,7 @@ Diary two_clusters(bool is_eventful) {
   Diary diary;
   diary.follow(world);
   for (std::size_t i = 0; i < 8; ++i) {
-    core::Config config;
+    gossip::Config config;
     config.name = sample::host_name(i);
     world.add_host(config);
   }

@@ -30,7 +30,7 @@ class FormedWorldTest : public testing::Test {
   }
 
   HostId add(const std::string& name) {
-    core::Config config;
+    gossip::Config config;
     config.name = name;
     return world_.add_host(config);
   }
@@ -52,15 +52,15 @@ class FormedWorldTest : public testing::Test {
   /// Gives the checker an event as if the observer had told it just now.
   template <class Checker>
   // NOLINTNEXTLINE(readability-function-size): the parameters are the fields of the event
-  void say(Checker& checker, HostId observer, core::EventKind kind, HostId about, const Life& life,
-           const std::string& by = {}) {
-    const core::Publish event{.kind = kind,
-                              .name = world_.name(about),
-                              .life = life,
-                              .incarnation = 0,
-                              .address = {},
-                              .by = by,
-                              .message = {}};
+  void say(Checker& checker, HostId observer, gossip::EventKind kind, HostId about,
+           const Life& life, const std::string& by = {}) {
+    const gossip::Publish event{.kind = kind,
+                                .name = world_.name(about),
+                                .life = life,
+                                .incarnation = 0,
+                                .address = {},
+                                .by = by,
+                                .message = {}};
     checker.on_event({world_.now(), {observer, world_.run(observer)}, ++index_, event});
   }
 

@@ -49,7 +49,7 @@ struct alignas(64) Process {
 
   // What every input needs comes first, in busy_bytes: most of the time nothing of a process is in
   // the processor's caches.
-  std::optional<core::Node> light;
+  std::optional<gossip::Node> light;
   HostClock clock;
   /// The node's deadline that the queue has an event for, and the time of that event.
   Instant armed_for = never;
@@ -65,14 +65,14 @@ struct alignas(64) Process {
   Address address;
 
   /// What it knew from the first moment; null unless start_formed() started it.
-  const core::MemberTable* roster = nullptr;
+  const gossip::MemberTable* roster = nullptr;
   std::size_t waiting_datagrams = 0;
   std::uint64_t published = 0;
   std::deque<Waiting> inbox;
   std::vector<NodeInput> late_timers;
   std::unique_ptr<member::LocalMember> whole;
 
-  [[nodiscard]] const core::Node& node() const { return light ? *light : whole->node(); }
+  [[nodiscard]] const gossip::Node& node() const { return light ? *light : whole->node(); }
   [[nodiscard]] Instant next_deadline() const {
     return light ? light->next_deadline() : whole->next_deadline();
   }

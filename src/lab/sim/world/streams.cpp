@@ -11,8 +11,8 @@
 namespace rollcall::sim {
 namespace {
 
-using core::CloseReason;
-using core::ExchangeError;
+using gossip::CloseReason;
+using gossip::ExchangeError;
 
 /// Segments of one frame beyond which more of them make it no slower.
 constexpr std::size_t counted_segments_max = 32;
@@ -41,17 +41,18 @@ ExchangeError to_exchange_error(CloseReason reason) {
 
 // --- What nodes ask for ----------------------------------------------------------------------
 
-void Streams::start_exchange(ProcessId by, core::ExchangeId id, const Address& to, Bytes frame,
+void Streams::start_exchange(ProcessId by, gossip::ExchangeId id, const Address& to, Bytes frame,
                              Duration timeout) {
   open({by, Use::exchange, static_cast<std::uint64_t>(id)}, to, frame, timeout);
 }
 
-void Streams::open_watch(ProcessId by, core::WatchId id, const Address& to, Bytes frame,
+void Streams::open_watch(ProcessId by, gossip::WatchId id, const Address& to, Bytes frame,
                          Duration timeout) {
   open({by, Use::watch, static_cast<std::uint64_t>(id)}, to, frame, timeout);
 }
 
-void Streams::continue_exchange(ProcessId by, core::ExchangeId id, Bytes frame, Duration timeout) {
+void Streams::continue_exchange(ProcessId by, gossip::ExchangeId id, Bytes frame,
+                                Duration timeout) {
   const auto found = opened_.find({by, Use::exchange, static_cast<std::uint64_t>(id)});
   if (found == opened_.end()) {
     // The peer has closed since it answered; only now does the opener get to hear of it.
@@ -71,20 +72,20 @@ void Streams::continue_exchange(ProcessId by, core::ExchangeId id, Bytes frame, 
   send(found->second, Side::opener, {ItemKind::frame, copy_of(frame)});
 }
 
-void Streams::end_exchange(ProcessId by, core::ExchangeId id) {
+void Streams::end_exchange(ProcessId by, gossip::ExchangeId id) {
   close_opened({by, Use::exchange, static_cast<std::uint64_t>(id)});
 }
 
-void Streams::close_watch(ProcessId by, core::WatchId id) {
+void Streams::close_watch(ProcessId by, gossip::WatchId id) {
   close_opened({by, Use::watch, static_cast<std::uint64_t>(id)});
 }
 
-void Streams::reply(ProcessId by, core::StreamId id, Bytes frame, core::AfterReply then) {
+void Streams::reply(ProcessId by, gossip::StreamId id, Bytes frame, gossip::AfterReply then) {
   const auto connection_id = static_cast<ConnectionId>(id);
   Connection* connection = find_open(connection_id, Side::acceptor);
   if (connection == nullptr || connection->end(Side::acceptor).process != by) return;
   send(connection_id, Side::acceptor, {ItemKind::frame, copy_of(frame)});
-  if (then == core::AfterReply::close) close_end(connection_id, Side::acceptor);
+  if (then == gossip::AfterReply::close) close_end(connection_id, Side::acceptor);
 }
 
 void Streams::close_opened(const OpenedKey& key) {
@@ -198,7 +199,7 @@ void Streams::transmit(ConnectionId id, Side from, std::uint64_t number, Item it
     return;
   }
   if (connection->use == Use::link &&
-      retry_first * ((2 << attempt) - 1) > core::OpenLink::delay_max) {
+      retry_first * ((2 << attempt) - 1) > gossip::OpenLink::delay_max) {
     connection->flow(from).is_dead = true;
     return fail_later(id, from, CloseReason::timeout);
   }
@@ -289,7 +290,7 @@ void Streams::take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn
     Address from = fabric_.address(connection.end(Side::opener).process.host);
     from.port = static_cast<std::uint16_t>(first_ephemeral_port + id % ephemeral_port_count);
     turn.give([&](auto& to, auto now, auto& effects) {
-      to.on_request(core::StreamId{id}, from, frame, now, effects);
+      to.on_request(gossip::StreamId{id}, from, frame, now, effects);
     });
     return;
   }
@@ -297,11 +298,11 @@ void Streams::take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn
   connection.is_awaited = false;
   if (connection.use == Use::exchange) {
     turn.give([&](auto& to, auto now, auto& effects) {
-      to.on_exchange_reply(core::ExchangeId{connection.opener_id}, frame, now, effects);
+      to.on_exchange_reply(gossip::ExchangeId{connection.opener_id}, frame, now, effects);
     });
   } else {
     turn.give([&](auto& to, auto now, auto& effects) {
-      to.on_watch_opened(core::WatchId{connection.opener_id}, frame, now, effects);
+      to.on_watch_opened(gossip::WatchId{connection.opener_id}, frame, now, effects);
     });
   }
 }
@@ -311,23 +312,23 @@ void Streams::take_end(ConnectionId id, Side at, CloseReason reason, const Turn&
   const Use use = connection.use;
   const bool was_awaited = connection.is_awaited;
   const std::uint64_t opener_id = connection.opener_id;
-  const core::LinkId link = link_at(id, at);
+  const gossip::LinkId link = link_at(id, at);
   close_end(id, at);
   if (use == Use::link) {
-    using What = core::LinkNews::What;
+    using What = gossip::LinkNews::What;
     const What what = reason == CloseReason::refused ? What::refused : What::ended;
     turn.give([&](auto& to, auto now, auto& effects) { to.on_link({link, what}, now, effects); });
   } else if (at == Side::acceptor) {
     turn.give([&](auto& to, auto now, auto& effects) {
-      to.on_stream_closed(core::StreamId{id}, reason, now, effects);
+      to.on_stream_closed(gossip::StreamId{id}, reason, now, effects);
     });
   } else if (use == Use::watch) {
     turn.give([&](auto& to, auto now, auto& effects) {
-      to.on_watch_closed(core::WatchId{opener_id}, reason, now, effects);
+      to.on_watch_closed(gossip::WatchId{opener_id}, reason, now, effects);
     });
   } else if (was_awaited) {
     turn.give([&](auto& to, auto now, auto& effects) {
-      to.on_exchange_failed(core::ExchangeId{opener_id}, to_exchange_error(reason), now, effects);
+      to.on_exchange_failed(gossip::ExchangeId{opener_id}, to_exchange_error(reason), now, effects);
     });
   }
 }

@@ -54,18 +54,19 @@ class Streams {
         deliver_(std::move(deliver)),
         admit_(std::move(admit)) {}
 
-  void start_exchange(ProcessId by, core::ExchangeId id, const Address& to, Bytes frame,
+  void start_exchange(ProcessId by, gossip::ExchangeId id, const Address& to, Bytes frame,
                       Duration timeout);
-  void continue_exchange(ProcessId by, core::ExchangeId id, Bytes frame, Duration timeout);
-  void end_exchange(ProcessId by, core::ExchangeId id);
-  void open_watch(ProcessId by, core::WatchId id, const Address& to, Bytes frame, Duration timeout);
-  void close_watch(ProcessId by, core::WatchId id);
-  void reply(ProcessId by, core::StreamId id, Bytes frame, core::AfterReply then);
+  void continue_exchange(ProcessId by, gossip::ExchangeId id, Bytes frame, Duration timeout);
+  void end_exchange(ProcessId by, gossip::ExchangeId id);
+  void open_watch(ProcessId by, gossip::WatchId id, const Address& to, Bytes frame,
+                  Duration timeout);
+  void close_watch(ProcessId by, gossip::WatchId id);
+  void reply(ProcessId by, gossip::StreamId id, Bytes frame, gossip::AfterReply then);
 
   /// QUIC links are modelled as TCP links.
-  void open_link(ProcessId by, const core::OpenLink& link);
-  void send_on_link(ProcessId by, core::LinkId link, Bytes datagram);
-  void close_link(ProcessId by, core::LinkId link);
+  void open_link(ProcessId by, const gossip::OpenLink& link);
+  void send_on_link(ProcessId by, gossip::LinkId link, Bytes datagram);
+  void close_link(ProcessId by, gossip::LinkId link);
 
   void reset_all(ProcessId process);
   void end_process(ProcessId process, Death death);
@@ -132,11 +133,11 @@ class Streams {
   void hand_over(ConnectionId id, Side to, Item item);
 
   void take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn);
-  void take_end(ConnectionId id, Side at, core::CloseReason reason, const Turn& turn);
-  [[nodiscard]] std::pair<ConnectionId, Side> end_of(ProcessId by, core::LinkId link) const;
-  [[nodiscard]] core::LinkId link_at(ConnectionId id, Side side) const;
+  void take_end(ConnectionId id, Side at, gossip::CloseReason reason, const Turn& turn);
+  [[nodiscard]] std::pair<ConnectionId, Side> end_of(ProcessId by, gossip::LinkId link) const;
+  [[nodiscard]] gossip::LinkId link_at(ConnectionId id, Side side) const;
   void take_datagram(ConnectionId id, Side at, Bytes datagram, const Turn& turn);
-  void fail_later(ConnectionId id, Side side, core::CloseReason reason);
+  void fail_later(ConnectionId id, Side side, gossip::CloseReason reason);
 
   void close_end(ConnectionId id, Side side);
   void close_opened(const OpenedKey& key);

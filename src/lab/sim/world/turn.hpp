@@ -12,7 +12,7 @@ namespace rollcall::sim {
 /// A process while it is given an input: a node alone, or a whole member, which has the same
 /// inputs.
 struct Turn {
-  core::Node* light = nullptr;
+  gossip::Node* light = nullptr;
   member::LocalMember* whole = nullptr;
   Instant now{};
   member::Effects& effects;

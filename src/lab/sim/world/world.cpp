@@ -52,9 +52,9 @@ World::~World() = default;
 
 // --- Cast ------------------------------------------------------------------------------------
 
-HostId World::add_host(core::Config config) {
+HostId World::add_host(gossip::Config config) {
   if (config.advertise.is_unspecified()) config.advertise = nth_address(hosts_.size());
-  ROLLCALL_CHECK(core::validate(config).empty());
+  ROLLCALL_CHECK(gossip::validate(config).empty());
   const HostId host = fabric_.add_host(config.advertise);
   names_.know(config.advertise, config.name);
   hosts_.emplace_back().config = std::move(config);
@@ -63,8 +63,8 @@ HostId World::add_host(core::Config config) {
   return host;
 }
 
-void World::set_config(HostId host, core::Config config) {
-  ROLLCALL_CHECK(core::validate(config).empty() && config.name == name(host));
+void World::set_config(HostId host, gossip::Config config) {
+  ROLLCALL_CHECK(gossip::validate(config).empty() && config.name == name(host));
   at(host).config = std::move(config);
 }
 
@@ -103,18 +103,18 @@ void World::start(HostId host, std::vector<HostPort> seeds) {
 }
 
 void World::start_formed() {
-  core::MemberTable& everybody = rosters_.emplace_back();
+  gossip::MemberTable& everybody = rosters_.emplace_back();
   std::vector<HostId> started;
   for (const HostId host : hosts()) {
     if (is_running(host)) continue;
     started.push_back(host);
-    core::Node& node = spawn(host, {}).light.value();
+    gossip::Node& node = spawn(host, {}).light.value();
     node.set_homes({}, {});
-    const core::Slot self = *node.members().find(node.life().id);
-    core::Record record = node.members().at(self);
+    const gossip::Slot self = *node.members().find(node.life().id);
+    gossip::Record record = node.members().at(self);
     record.since = Instant{};  // before all their clocks began
-    const core::Slot slot = everybody.put(std::move(record));
-    for (const core::FactList& facts : node.members().facts().of(self)) {
+    const gossip::Slot slot = everybody.put(std::move(record));
+    for (const gossip::FactList& facts : node.members().facts().of(self)) {
       everybody.put_facts(slot, facts);
     }
   }
@@ -245,7 +245,7 @@ void World::give_packet(Process& process, std::uint32_t slot) {
     }
     drive(process, [&](const Turn& turn) {
       turn.give([&](auto& to, auto local, auto& effects) {
-        to.on_unreachable(packet.to, core::Unreachable::port, local, effects);
+        to.on_unreachable(packet.to, gossip::Unreachable::port, local, effects);
       });
     });
   } else if (admit(packet.sender.host, process, packet.bytes)) {
@@ -327,7 +327,7 @@ void World::drive(Process& process, Input&& input) {
     effects_.own.clear();
   }
   if (!effects_.empty()) note_life(process);  // a node that renews its life says so
-  for (const core::Effect& effect : effects_.list()) perform(process, effect);
+  for (const gossip::Effect& effect : effects_.list()) perform(process, effect);
   arm(process);
 }
 
@@ -351,8 +351,8 @@ void World::note_life(Process& process) {
   names_.know(life.id, name(process.id.host));
 }
 
-core::CommandId World::command(HostId host, core::Command command) {
-  const core::CommandId id{++command_count_};
+gossip::CommandId World::command(HostId host, gossip::Command command) {
+  const gossip::CommandId id{++command_count_};
   deliver({host, at(host).runs}, Source::wire, [id, asked = std::move(command)](const Turn& turn) {
     turn.light->on_command(id, asked, turn.now, turn.effects);
   });
@@ -362,8 +362,8 @@ core::CommandId World::command(HostId host, core::Command command) {
 void World::renumber(HostId host, const Address& address) {
   move(host, address);
   process_at(host)->address = address;
-  const core::Command news =
-      core::HostNetwork{.own = core::HostNetwork::Own::missing, .choice = address};
+  const gossip::Command news =
+      gossip::HostNetwork{.own = gossip::HostNetwork::Own::missing, .choice = address};
   give(host, [news](const Turn& turn) {
     turn.give([&](auto& to, auto local, auto& effects) {
       to.on_command(member::unanswered, news, local, effects);
@@ -389,7 +389,7 @@ Process* World::find(ProcessId id) {
   return process != nullptr && process->id == id ? process : nullptr;
 }
 
-const core::CommandDone* World::outcome(core::CommandId id) const {
+const gossip::CommandDone* World::outcome(gossip::CommandId id) const {
   const auto found = outcomes_.find(static_cast<std::uint64_t>(id));
   return found == outcomes_.end() ? nullptr : &found->second;
 }
@@ -407,16 +407,16 @@ std::vector<HostId> World::running_hosts() const {
   return running;
 }
 
-const core::Node& World::node(HostId host) const {
+const gossip::Node& World::node(HostId host) const {
   ROLLCALL_CHECK(is_running(host));
   return process_at(host)->node();
 }
 
-const core::MemberTable* World::roster(HostId host) const {
+const gossip::MemberTable* World::roster(HostId host) const {
   return is_running(host) ? process_at(host)->roster : nullptr;
 }
 
-std::vector<core::Slot> World::take_changed_members(HostId host) {
+std::vector<gossip::Slot> World::take_changed_members(HostId host) {
   ROLLCALL_CHECK(is_running(host));
   Process& process = *process_at(host);
   return process.light ? process.light->take_changed_members()

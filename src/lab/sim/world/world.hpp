@@ -52,7 +52,7 @@ struct WorldOptions {
   Duration timer_lateness_max = 200us;
   /// Where every datagram, fault and event is written down; nowhere if null.
   std::ostream* transcript = nullptr;
-  /// With these, each process is a member::LocalMember. Without, it is a core::Node alone: the
+  /// With these, each process is a member::LocalMember. Without, it is a gossip::Node alone: the
   /// light mode, which holds a hundred thousand.
   Machines* machines = nullptr;
 };
@@ -66,7 +66,7 @@ struct Observation {
   ProcessId observer;
   /// 1 for the process's first event.
   std::uint64_t index = 0;
-  const core::Publish& event;
+  const gossip::Publish& event;
 };
 
 /// A whole cluster in one process and in virtual time: hosts, network, and one node per host,
@@ -88,15 +88,15 @@ class World {
 
   // --- Cast ----------------------------------------------------------------------------------
   /// A host for one member; without an address in the config it gets the next of 10.0.0.0/8.
-  HostId add_host(core::Config config);
+  HostId add_host(gossip::Config config);
   /// Starts the host's process; it joins through the seeds and the peers on its disk.
   void start(HostId host, std::vector<HostPort> seeds = {});
   /// Starts every host that does not run, all at once and as members of one formed cluster: each
   /// knows everybody from the first moment, and they share the memory for what they know alike.
   void start_formed();
   /// What the host's next process is started with: another version of the program, for instance.
-  void set_config(HostId host, core::Config config);
-  [[nodiscard]] const core::Config& config(HostId host) const { return at(host).config; }
+  void set_config(HostId host, gossip::Config config);
+  [[nodiscard]] const gossip::Config& config(HostId host) const { return at(host).config; }
   /// What a host name resolves to from now on; nothing: no such host.
   void set_name(const std::string& name, std::vector<Address> addresses);
   /// What the host's file of further members names from now on.
@@ -112,9 +112,9 @@ class World {
                                Duration step = 10ms);
 
   // --- Commands ------------------------------------------------------------------------------
-  core::CommandId command(HostId host, core::Command command);
+  gossip::CommandId command(HostId host, gossip::Command command);
   /// What became of it; nothing while it is under way.
-  [[nodiscard]] const core::CommandDone* outcome(core::CommandId id) const;
+  [[nodiscard]] const gossip::CommandDone* outcome(gossip::CommandId id) const;
 
   /// To the running process, later if it is frozen.
   void give(HostId host, NodeInput input) {
@@ -179,7 +179,7 @@ class World {
   /// The number of the host's running process, or of its last one; 0 before the first.
   [[nodiscard]] std::uint32_t run(HostId host) const { return at(host).runs; }
   /// The node of the host's running process.
-  [[nodiscard]] const core::Node& node(HostId host) const;
+  [[nodiscard]] const gossip::Node& node(HostId host) const;
   /// The host's running process, which must be a whole member.
   [[nodiscard]] const member::LocalMember& whole(HostId host) const {
     return *process_at(host)->whole;
@@ -189,10 +189,10 @@ class World {
   [[nodiscard]] Fabric& fabric() { return fabric_; }
   /// What the running process of the host knew from the first moment, when start_formed() started
   /// it; else null.
-  [[nodiscard]] const core::MemberTable* roster(HostId host) const;
+  [[nodiscard]] const gossip::MemberTable* roster(HostId host) const;
   /// Slots of the node's members that changed since the last call: for one reader that keeps
   /// copies.
-  [[nodiscard]] std::vector<core::Slot> take_changed_members(HostId host);
+  [[nodiscard]] std::vector<gossip::Slot> take_changed_members(HostId host);
   [[nodiscard]] const std::string& name(HostId host) const { return at(host).config.name; }
   [[nodiscard]] const Address& address(HostId host) const { return fabric_.address(host); }
   [[nodiscard]] HostPort seed_of(HostId host) const;
@@ -250,10 +250,10 @@ class World {
   static constexpr std::size_t block_size = 64;
   using ProcessBlock = std::array<std::optional<Process>, block_size>;
   struct Host {
-    core::Config config;
+    gossip::Config config;
     std::uint64_t saved_boot = 0;
     std::vector<Address> saved_peers;
-    std::optional<core::VersionedSettings> saved_settings;
+    std::optional<gossip::VersionedSettings> saved_settings;
     std::vector<HostPort> hosts;
     std::uint32_t runs = 0;
     bool is_lossy = false;
@@ -293,15 +293,15 @@ class World {
   void note_life(Process& process);
 
   // Effects (effects.cpp)
-  void perform(Process& process, const core::Effect& effect);
-  void start_exchange(const Process& process, const core::StartExchange& effect);
-  void note_effect(const Process& process, const core::Effect& effect);
-  void send_datagram(Process& process, const core::SendDatagram& effect);
-  void cast_datagram(Process& process, const core::CastDatagram& effect);
+  void perform(Process& process, const gossip::Effect& effect);
+  void start_exchange(const Process& process, const gossip::StartExchange& effect);
+  void note_effect(const Process& process, const gossip::Effect& effect);
+  void send_datagram(Process& process, const gossip::SendDatagram& effect);
+  void cast_datagram(Process& process, const gossip::CastDatagram& effect);
   void launch(const Process& process, HostId target, const Address& to, Bytes bytes);
-  void resolve(Process& process, const core::Resolve& effect);
+  void resolve(Process& process, const gossip::Resolve& effect);
   void read_hosts(Process& process);
-  void publish(Process& process, const core::Publish& effect);
+  void publish(Process& process, const gossip::Publish& effect);
 
   // Faults (faults.cpp)
   void end_process(HostId host, Death death);
@@ -317,14 +317,14 @@ class World {
   Names names_;
   SlotPool<Packet> packets_;
   /// What those that start_formed() started have in common; they must go before it.
-  std::deque<core::MemberTable> rosters_;
+  std::deque<gossip::MemberTable> rosters_;
   std::vector<Host> hosts_;
   /// By host. Side by side, so that the processor's map of memory holds them all.
   std::deque<ProcessBlock> process_blocks_;
   std::vector<Process*> processes_;           // null while none runs
   std::unordered_map<LifeId, HostId> lives_;  // looked up only, never iterated
   std::unordered_map<std::string, std::vector<Address>> dns_;
-  std::unordered_map<std::uint64_t, core::CommandDone> outcomes_;
+  std::unordered_map<std::uint64_t, gossip::CommandDone> outcomes_;
   std::uint64_t command_count_ = 0;
   Instant healed_at_{};
   member::Effects effects_;

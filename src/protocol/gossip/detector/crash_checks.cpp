@@ -7,7 +7,7 @@
 
 #include "protocol/gossip/detector/neighbour_streams.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 CrashChecks::Check* CrashChecks::find(Slot slot) {
   const auto check = std::ranges::find(list_, slot, &Check::slot);
@@ -145,4 +145,4 @@ Instant CrashChecks::next_deadline() const {
   return earliest;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

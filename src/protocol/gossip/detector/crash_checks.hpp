@@ -9,7 +9,7 @@
 #include "protocol/gossip/detector/detector.hpp"
 #include "protocol/gossip/detector/ping_log.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Proof of death. A host whose process is gone says so itself: it refuses datagrams and
 /// connections to the port, or lets another life answer there. When one sign of that appears,
@@ -81,4 +81,4 @@ class CrashChecks {
   std::vector<Check> list_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

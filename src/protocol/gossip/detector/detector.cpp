@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/gossip/detector/detector.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 wire::Update own_finding(const Context& context, Slot slot, State state) {
   wire::Update update = to_update(context.table.at(slot));
@@ -13,4 +13,4 @@ wire::Update own_finding(const Context& context, Slot slot, State state) {
   return update;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

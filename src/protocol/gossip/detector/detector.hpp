@@ -9,7 +9,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/ping_log.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// How an update came to be known here.
 enum class Provenance : std::uint8_t {
@@ -89,4 +89,4 @@ class Detector {
   [[nodiscard]] virtual std::size_t doubt_count() const { return 0; }
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// What the spread of heartbeats depends on.
 struct HeartbeatLoad {
@@ -67,4 +67,4 @@ inline double accrual_phi(double elapsed, double mean, double deviation) {
   return later <= 0 ? phi_max : std::min(phi_max, -std::log10(later));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

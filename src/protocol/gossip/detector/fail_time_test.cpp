@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 using std::chrono_literals::operator""ms;
@@ -46,4 +46,4 @@ TEST(AccrualPhiTest, StaysFiniteFarBeyondTheTail) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

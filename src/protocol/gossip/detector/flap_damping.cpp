@@ -7,7 +7,7 @@
 
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// What a flap above the free ones adds to the stretch: the fifth in a row reaches the most.
@@ -70,4 +70,4 @@ void FlapDamping::make_room(Instant now) {
       std::ranges::min_element(peers_, {}, [&](const Peer& peer) { return decayed(peer, now); }));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

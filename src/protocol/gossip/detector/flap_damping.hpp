@@ -8,7 +8,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Tracks how often each peer has flapped recently, as a penalty that rises with each flap and
 /// decays, and derives from it how the next suspicion of that peer is treated.
@@ -65,4 +65,4 @@ class FlapDamping {
   std::vector<Peer> peers_;  // by name_hash
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -7,7 +7,7 @@
 
 #include "protocol/gossip/detector/fail_time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// The weight of one arrival once there have been many.
@@ -339,4 +339,4 @@ std::vector<Slot> Heartbeats::on_deadline() {
   return find_silent();
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -12,7 +12,7 @@
 #include "protocol/gossip/detector/ping_log.hpp"
 #include "protocol/gossip/detector/suspicions.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Spreads heartbeat counters by gossip, and finds members whose counter has stood still for too
 /// long.
@@ -142,4 +142,4 @@ class Heartbeats {
   ByteVector others_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -10,7 +10,7 @@
 #include "base/samples.hpp"
 #include "protocol/gossip/detector/fail_time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 Config gossiping_config() {
@@ -330,4 +330,4 @@ TEST_F(HeartbeatsTest, GoByBroadcastAndToThoseWhomThatDoesNotReach) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// A helper reports silence at this share of the asker's patience, so that it arrives in time.
@@ -55,4 +55,4 @@ Instant HelperDesk::next_deadline() const {
   return earliest;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

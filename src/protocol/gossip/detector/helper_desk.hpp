@@ -9,7 +9,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/ping_log.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Looks at members for others who got no answer, and reports what it found: also silence (the
 /// nack of Lifeguard), which proves that the path to the helper is sound.
@@ -51,4 +51,4 @@ class HelperDesk {
   std::vector<Task> tasks_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

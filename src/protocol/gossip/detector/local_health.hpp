@@ -7,7 +7,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// How far this node trusts its own senses.
 ///
@@ -48,4 +48,4 @@ class LocalHealth {
   unsigned misses_ = 0;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 using namespace std::chrono_literals;
@@ -49,4 +49,4 @@ TEST(LocalHealthTest, NeverExceedsItsLimit) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

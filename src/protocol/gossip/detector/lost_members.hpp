@@ -9,7 +9,7 @@
 #include "protocol/gossip/detector/ping_log.hpp"
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Looks for failed members, in case a partition has healed or a host has come back. All members
 /// together look for each lost one about once an interval, however many they are.
@@ -47,4 +47,4 @@ class LostMembers {
   bool has_lost_ = false;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

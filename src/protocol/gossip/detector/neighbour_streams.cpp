@@ -7,7 +7,7 @@
 
 #include "protocol/wire/stream.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void NeighbourStreams::on_ring_changed() {
   next_refresh_ = std::min(next_refresh_, context_.now + refresh_interval);
@@ -105,4 +105,4 @@ bool NeighbourStreams::is_open(const LifeId& life) const {
          std::ranges::any_of(watchers_, [&](const auto& one) { return one.second == life; });
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 
 #include "protocol/gossip/context.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Keeps a stream open to the next members on the ring, and remembers which members keep one open
 /// to this node. Nothing is sent on them: the kernel closes them the moment a process ends.
@@ -61,4 +61,4 @@ class NeighbourStreams {
   std::uint64_t next_id_ = 1;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

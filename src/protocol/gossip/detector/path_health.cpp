@@ -6,7 +6,7 @@
 #include <bit>
 #include <set>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr std::size_t samples_to_speak = 8;
@@ -154,4 +154,4 @@ bool PathHealth::were_controls_answered(Instant until) const {
          (answers >= control_answers_min && answers * controls_an_answer_max >= sent);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Compares how well this node's pings are answered with how well those of other members are, to
 /// find out whether this node's own network is at fault.
@@ -122,4 +122,4 @@ class PathHealth {
   std::size_t reports_count_ = 0;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 using namespace std::chrono_literals;
@@ -222,4 +222,4 @@ TEST_F(PathHealthTest, DoesNotCountWhatItSleptThrough) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 namespace {
 
@@ -98,4 +98,4 @@ void PingLog::clear() {
   log_.clear();
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -10,7 +10,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/dissemination/outbox.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// On whose behalf a ping was sent, and so who is told of its answer.
 enum class PingPurpose : std::uint8_t {
@@ -97,4 +97,4 @@ class PingLog {
   std::uint32_t answered_at_ = 1;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

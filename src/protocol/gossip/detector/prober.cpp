@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void Prober::start() {
   probes_.clear();
@@ -151,4 +151,4 @@ Instant Prober::next_deadline() const {
   return earliest;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

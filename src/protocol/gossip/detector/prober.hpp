@@ -12,7 +12,7 @@
 #include "protocol/gossip/detector/ping_log.hpp"
 #include "protocol/gossip/detector/suspicions.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Asks members, one after another, whether they are there, and names those that gave no sign:
 /// not to this node, not to its helpers, not over TCP.
@@ -86,4 +86,4 @@ class Prober {
   unsigned ticks_ = 0;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

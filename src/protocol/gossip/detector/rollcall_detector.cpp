@@ -7,7 +7,7 @@
 
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void RollcallDetector::start() {
   if (context_.config.detector == DetectorKind::gossip) {
@@ -151,4 +151,4 @@ Instant RollcallDetector::next_deadline() const {
                    suspicions_.next_deadline(), crash_checks_.next_deadline()});
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 #include "protocol/gossip/detector/prober.hpp"
 #include "protocol/gossip/detector/suspicions.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Failure detection of profile rollcall: silence noticed by even probing (pingack) or by
 /// heartbeats that stand still (gossip), as the cluster's settings say; proof of death, and
@@ -74,4 +74,4 @@ class RollcallDetector final : public Detector {
   Instant next_tcp_try_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -6,7 +6,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Smoothed round-trip time and its variation, for deciding how long to wait for an answer.
 ///
@@ -36,4 +36,4 @@ class RttEstimator {
   Duration variation_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

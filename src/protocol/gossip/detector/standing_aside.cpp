@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/gossip/detector/standing_aside.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void StandingAside::on_deadline() {
   if (context_.now < next_ping_) return;
@@ -36,4 +36,4 @@ void StandingAside::choose() {
   asked_ = picked.empty() ? std::nullopt : std::optional(picked.front());
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

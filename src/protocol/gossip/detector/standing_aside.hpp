@@ -10,7 +10,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/ping_log.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// What a member does that is out because its own network is unfit: it pings some members in turn,
 /// and is back when nearly all of a window have answered. A link that comes and goes faster than
@@ -68,4 +68,4 @@ class StandingAside {
   std::vector<Slot> witnesses_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <optional>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 std::optional<Steadiness> steadiness_of(Slot slot, const Context& context,
@@ -33,4 +33,4 @@ std::vector<Steadiness> unsteady_members(const Context& context, const Detector&
   return list;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

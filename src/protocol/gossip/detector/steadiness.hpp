@@ -7,9 +7,9 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/detector.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// The live members that are suspected, or whose flaps are not forgotten, by slot.
 std::vector<Steadiness> unsteady_members(const Context& context, const Detector& detector);
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

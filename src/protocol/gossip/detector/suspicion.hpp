@@ -10,7 +10,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// How long a suspect has: from longest, with one accuser, down to shortest, once enough others
 /// have accused it independently.
@@ -48,4 +48,4 @@ class Witnesses {
   std::vector<LifeId> list_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -7,7 +7,7 @@
 
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Looks in one pause budget; more make one answer of many likelier, at the cost of packets.
@@ -310,4 +310,4 @@ Instant Suspicions::next_deadline() const {
   return earliest;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -12,7 +12,7 @@
 #include "protocol/gossip/detector/ping_log.hpp"
 #include "protocol/gossip/detector/suspicion.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Why a member is under suspicion here.
 enum class SuspicionCause : std::uint8_t {
@@ -139,4 +139,4 @@ class Suspicions {
   std::vector<Suspicion> list_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

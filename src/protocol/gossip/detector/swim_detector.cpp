@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 using Targets = SwimTuning::Targets;
@@ -254,4 +254,4 @@ Instant SwimDetector::next_deadline() const {
   return earliest;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

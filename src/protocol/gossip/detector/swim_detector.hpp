@@ -8,7 +8,7 @@
 #include "protocol/gossip/detector/detector.hpp"
 #include "protocol/gossip/detector/suspicion.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Ping/ack failure detection as published, for comparison: SWIM with Lifeguard. SwimTuning
 /// chooses among the published variants; what its defaults give is this:
@@ -93,4 +93,4 @@ class SwimDetector final : public Detector {
   std::vector<Suspicion> suspicions_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

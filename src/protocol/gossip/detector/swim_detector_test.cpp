@@ -16,7 +16,7 @@
 #include "protocol/gossip/dissemination/gossip.hpp"
 #include "protocol/gossip/dissemination/outbox.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// One detector among members that say nothing unless a test lets them.
@@ -346,4 +346,4 @@ TEST_F(SwimDetectorTest, SendsAnUpdateAsOftenAsItsTuningSays) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

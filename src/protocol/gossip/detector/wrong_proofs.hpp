@@ -8,7 +8,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Remembers the members that were proven dead and still ran. Something refuses in their name, so
 /// only silence for the whole pause budget fails them the next time.
@@ -54,4 +54,4 @@ class WrongProofs {
   std::vector<Entry> entries_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 std::array<bool, MemberTable::bucket_count> chosen(const std::vector<std::uint16_t>& buckets) {
@@ -187,4 +187,4 @@ void AntiEntropy::on_deadline() {
   }
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "protocol/gossip/exchanges.hpp"
 #include "protocol/gossip/facts/fact_keeper.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Finds and repairs what gossip missed. Every ping and ack carries the sender's digest of its
 /// live records, so that agreement costs nothing to confirm; only where digests still differ
@@ -86,4 +86,4 @@ class AntiEntropy {
   Duration settling_step_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

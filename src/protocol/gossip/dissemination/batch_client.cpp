@@ -4,7 +4,7 @@
 
 #include "protocol/gossip/dissemination/batch_server.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void BatchClient::on_welcome(ExchangeId id, const wire::JoinReply& reply) {
   stream_ = id;
@@ -80,4 +80,4 @@ void BatchClient::end() {
   gossip_.end_batches(std::exchange(confirmed_, 0));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

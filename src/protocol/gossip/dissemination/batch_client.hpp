@@ -9,7 +9,7 @@
 #include "protocol/gossip/dissemination/gossip.hpp"
 #include "protocol/gossip/exchanges.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Exchanges routine changes with a BatchServer instead of gossiping them.
 ///
@@ -55,4 +55,4 @@ class BatchClient {
   std::uint64_t confirmed_ = 0;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

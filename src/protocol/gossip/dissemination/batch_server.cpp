@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr Duration offer_tick = std::chrono::milliseconds(50);
@@ -152,4 +152,4 @@ void BatchServer::on_deadline() {
   offer();
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

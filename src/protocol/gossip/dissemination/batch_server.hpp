@@ -9,7 +9,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/dissemination/gossip.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// When many members join through this one, it collects the routine changes of the whole cluster
 /// and serves them in batches. Each member then gets a change once, where gossip sends it nine
@@ -84,4 +84,4 @@ class BatchServer {
   std::uint64_t before_pending_ = 0;  // the journal's number
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

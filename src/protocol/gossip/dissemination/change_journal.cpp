@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/gossip/dissemination/change_journal.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void ChangeJournal::note(Slot slot, int topic) {
   entries_[{slot, topic}] = ++newest_;
@@ -38,4 +38,4 @@ wire::Batch ChangeJournal::read(Cursor& cursor) {
   return batch;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

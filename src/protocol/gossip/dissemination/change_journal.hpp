@@ -9,7 +9,7 @@
 
 #include "protocol/gossip/context.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Numbers the changes of records and facts, so that a reader gets each one once.
 ///
@@ -47,4 +47,4 @@ class ChangeJournal {
   std::deque<ByteVector> lists_;  // what the last batch points into
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 
 #include "protocol/gossip/dissemination/push_targets.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void EagerPush::add(Slot slot, wire::Age age, std::optional<LifeId> witness) {
   if (pending_.empty()) backlog_ = backlog_min;
@@ -114,4 +114,4 @@ void EagerPush::pack(const std::vector<Slot>& targets) {
   pending_.erase(pending_.begin(), pending_.begin() + static_cast<std::ptrdiff_t>(taken));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

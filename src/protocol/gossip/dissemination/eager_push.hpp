@@ -10,7 +10,7 @@
 #include "protocol/gossip/dissemination/update_queue.hpp"
 #include "protocol/gossip/facts/fact_spread.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Sends an update to a few members the moment it is learned. Duplicates end the spread, because
 /// only updates that change a record are pushed on. Five or six hops reach a thousand members.
@@ -81,4 +81,4 @@ class EagerPush {
   Instant not_before_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 
 #include "base/samples.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 Config pushing_config() {
@@ -102,4 +102,4 @@ TEST_F(EagerPushTest, TellsOfItsOwnEndThoughItIsOnNoRing) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

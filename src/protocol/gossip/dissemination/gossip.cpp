@@ -8,7 +8,7 @@
 #include "protocol/gossip/facts/topics.hpp"
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void Gossip::announce(Slot slot, wire::Age age, std::optional<LifeId> witness) {
   if (is_mutant(Mutant::news_not_spread)) return;
@@ -164,4 +164,4 @@ void Gossip::on_deadline() {
   if (!queue_.empty() || facts_.wants_ticks()) schedule_tick();
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -14,7 +14,7 @@
 #include "protocol/gossip/dissemination/update_queue.hpp"
 #include "protocol/gossip/facts/fact_spread.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// How news leaves this node: pushed at once (profile rollcall), riding on other datagrams, and,
 /// while something waits, told to a few random members every gossip interval.
@@ -110,4 +110,4 @@ class Gossip {
   bool awaits_others_ = false;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 
 #include "base/samples.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 using namespace std::chrono_literals;
@@ -41,4 +41,4 @@ TEST(GossipTicks, StopWhileAMemberIsAloneAndResumeForTheFirstOther) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/gossip/dissemination/outbox.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void Outbox::tell_about_itself(Slot receiver, wire::DatagramWriter& writer) const {
   const Record& record = context_.table.at(receiver);
@@ -24,4 +24,4 @@ void Outbox::tell_of_end(wire::DatagramWriter& writer) const {
   static_cast<void>(writer.add(compose_update(context_.self_record())));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

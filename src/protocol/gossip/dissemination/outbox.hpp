@@ -8,7 +8,7 @@
 #include "protocol/gossip/dissemination/update_queue.hpp"
 #include "protocol/gossip/facts/fact_spread.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Packs every datagram: the message, then what its receiver must know about itself, then
 /// whatever updates and facts are waiting, until the datagram is full.
@@ -63,4 +63,4 @@ class Outbox {
   FactSpread& facts_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/dissemination/update_queue.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// The live members next to this node on the ring.
 std::vector<Slot> ring_neighbours(const Context& context);
@@ -30,4 +30,4 @@ std::vector<Slot> push_targets(Context& context, Filter allowed) {
   return targets;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "protocol/gossip/mutants.hpp"
 #include "protocol/wire/tags.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 wire::Update compose_update(const Record& record) {
   wire::Update update = to_update(record);
@@ -119,4 +119,4 @@ void UpdateQueue::fill(wire::DatagramWriter& writer, std::size_t bytes_kept) {
   }
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

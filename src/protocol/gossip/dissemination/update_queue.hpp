@@ -11,7 +11,7 @@
 
 #include "protocol/gossip/context.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// The member's record as told to others now: alive ones with their tags.
 wire::Update compose_update(const Record& record);
@@ -85,4 +85,4 @@ class UpdateQueue {
   std::vector<Key> sent_;  // kept between calls for its memory
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 
 #include "base/sample_names_test.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 class UpdateQueueTest : public testing::Test {
@@ -137,4 +137,4 @@ TEST_F(UpdateQueueTest, CallsAVerdictNewsOnlyWhileItIsFresh) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "protocol/gossip/mutants.hpp"
 #include "protocol/wire/signed_text.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Nothing: they are not gossiped. Whoever gets hundreds of lists at once was behind the others,
@@ -356,4 +356,4 @@ void FactKeeper::on_facts(ExchangeId id, const wire::FactsExchange& told) {
                    context_.config.exchange_timeout);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

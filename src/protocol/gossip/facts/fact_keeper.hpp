@@ -15,7 +15,7 @@
 #include "protocol/gossip/exchanges.hpp"
 #include "protocol/gossip/facts/topics.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// The one place where facts change: this member's own, and those of others, which it learns by
 /// datagram, by comparison, and by asking for what it lacks.
@@ -113,4 +113,4 @@ class FactKeeper {
   Instant next_overruling_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

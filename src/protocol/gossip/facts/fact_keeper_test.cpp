@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr LifeId own_life = {5, 5};
@@ -261,4 +261,4 @@ TEST_F(FactKeeperTest, ComparesAndRepairsBothSides) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Reads facts that are known to be valid, with a look at the next.
@@ -195,4 +195,4 @@ wire::Facts FactList::version(const LifeId& owner) const {
           .list = {}};
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -12,7 +12,7 @@
 #include "base/bytes.hpp"
 #include "protocol/wire/facts.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Facts under one topic, by key.
 using FactMap = std::map<std::string, std::string, std::less<>>;
@@ -92,4 +92,4 @@ class FactList {
   ByteVector list_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr LifeId fact_owner = {1, 2};
@@ -151,4 +151,4 @@ TEST(FactListChanges, ReachACopyThroughAnotherOneByOne) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 #include "protocol/gossip/dissemination/push_targets.hpp"
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 void FactSpread::add(Slot slot, std::uint8_t topic, std::uint64_t since, wire::Age age) {
   const FactList* const list = context_.table.facts().find(slot, topic);
   if (list == nullptr || is_mutant(Mutant::facts_not_spread)) return;
@@ -206,4 +206,4 @@ void FactSpread::flush_if_due() {
   }
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/dissemination/update_queue.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Spreads changed facts and settings. Urgent ones are pushed to a few members at once, as news of
 /// members is. All of them also travel with other datagrams, until they have been sent or heard
@@ -126,4 +126,4 @@ class FactSpread {
   ByteVector list_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "base/prng.hpp"
 #include "protocol/gossip/facts/topics.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 std::uint64_t digest_of_list(const LifeId& owner, const FactList& list) {
@@ -90,4 +90,4 @@ void FactTable::erase(Slot slot) {
   }
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "protocol/gossip/facts/fact_list.hpp"
 #include "protocol/gossip/membership/slot_list.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// All known facts, by the slot of the member that they are about.
 ///
@@ -57,4 +57,4 @@ class FactTable {
   std::uint64_t coordinates_digest_ = 0;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

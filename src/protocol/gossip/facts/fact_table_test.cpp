@@ -11,7 +11,7 @@
 #include "base/prng.hpp"
 #include "base/samples.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// The same random changes to a table and to a plain map.
@@ -92,4 +92,4 @@ TEST_P(FactTableTest, ACopyChangesWithoutItsBase) {
 INSTANTIATE_TEST_SUITE_P(Seeds, FactTableTest, testing::Range<std::uint64_t>(1, 5));
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

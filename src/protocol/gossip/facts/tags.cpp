@@ -12,7 +12,7 @@
 #include "protocol/wire/facts.hpp"
 #include "protocol/wire/versions.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr auto tags_topic = static_cast<std::uint8_t>(Topic::tags);
@@ -103,4 +103,4 @@ std::optional<std::string_view> tag_of(const MemberTable& table, Slot slot, std:
   return more != nullptr ? more->find(key) : std::nullopt;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

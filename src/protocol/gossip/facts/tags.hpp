@@ -13,7 +13,7 @@
 
 /// Topic::tags: a record has room for 1 KiB of tags; the others travel as facts. Members that speak
 /// version 1 see only those in the record.
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Room kept for rollcall's own tags in a record whose tags do not all fit. They change by
 /// themselves, and no other tag should have to move for them.
@@ -39,4 +39,4 @@ wire::Tags tags_of(const MemberTable& table, Slot slot);
 wire::Tags user_tags_of(const MemberTable& table, Slot slot);
 std::optional<std::string_view> tag_of(const MemberTable& table, Slot slot, std::string_view key);
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

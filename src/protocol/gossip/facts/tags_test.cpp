@@ -8,7 +8,7 @@
 
 #include "protocol/gossip/facts/topics.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 wire::Tags in_record(const PartedTags& parted) {
@@ -64,4 +64,4 @@ TEST(TagsTopicTest, SaysWhatIsAllowed) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 
 /// The topics of facts. To add one, give it a number that no other topic has had, and its rules
 /// below. Members that do not know a topic keep its facts and pass them on.
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 enum class Topic : std::uint8_t {
   tags = 1,        // those of a member's tags that its record has no room for (facts/tags.hpp)
@@ -47,4 +47,4 @@ inline constexpr std::string_view restart_tag = "rollcall.restart";
 /// In a record that has no room for all of its member's tags: the others are under Topic::tags.
 inline constexpr std::string_view more_tags_tag = "rollcall.m";
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

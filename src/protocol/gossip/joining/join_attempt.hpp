@@ -15,7 +15,7 @@
 #include "base/time.hpp"
 #include "protocol/gossip/effects.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// One address that was asked to let this node in.
 struct AskedAddress {
@@ -97,4 +97,4 @@ struct JoinTry {
   }
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

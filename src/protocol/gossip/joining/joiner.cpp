@@ -9,7 +9,7 @@
 
 #include "base/peer_address.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 bool asks_seeds(const std::vector<JoinTry>& tries) {
@@ -392,4 +392,4 @@ Instant Joiner::next_deadline() const {
   return next;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -18,7 +18,7 @@
 #include "protocol/gossip/membership/membership.hpp"
 #include "protocol/gossip/membership/name_claim.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Told of what joining leads to.
 class JoinListener {
@@ -173,4 +173,4 @@ class Joiner {
   bool is_shut_out_ = false;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

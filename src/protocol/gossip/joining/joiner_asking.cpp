@@ -8,7 +8,7 @@
 #include "protocol/gossip/joining/joiner.hpp"
 #include "protocol/gossip/membership/lineage.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Whether sockets bound there can send datagrams to the address: only a socket bound to all
@@ -250,4 +250,4 @@ void Joiner::settle_claim(const Place& place, const NameClaim::Rival& rival,
   if (!ask(asked)) give_up(place, "too many exchanges at once");
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -6,7 +6,7 @@
 
 #include "protocol/wire/datagram.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 // --- Seeking ---------------------------------------------------------------------------------
 
@@ -86,4 +86,4 @@ bool LanSearch::may_answer(const LifeId& seeker) {
   return true;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -7,7 +7,7 @@
 
 #include "protocol/gossip/context.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Looks for members on the LAN, and lets others find this one: a searching member broadcasts
 /// `seek`, and members that it does not know answer with `here`.
@@ -75,4 +75,4 @@ class LanSearch {
   Instant answers_counted_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -6,7 +6,7 @@
 
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void Leaver::start() {
   acknowledged_.clear();
@@ -39,4 +39,4 @@ Instant Leaver::next_deadline() const {
   return is_done() ? context_.now : std::min(ends_, next_try_);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -10,7 +10,7 @@
 #include "protocol/gossip/detector/ping_log.hpp"
 #include "protocol/gossip/dissemination/outbox.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Spreads this node's departure until enough others have acknowledged it.
 ///
@@ -40,4 +40,4 @@ class Leaver {
   Instant next_try_ = never;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

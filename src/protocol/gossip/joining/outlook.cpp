@@ -7,7 +7,7 @@
 #include "base/peer_address.hpp"
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void Outlook::start() {
   if (next_ != never) return;
@@ -68,4 +68,4 @@ void Outlook::on_hosts(std::span<const HostPort> hosts) {
   for (const HostPort& host : hosts) look_at(host);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/joining/lan_search.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Looks from time to time for members that formed a group of their own: on the LAN, and at the
 /// homes that no member is at. The first machine of a cluster may come back last, with an empty
@@ -51,4 +51,4 @@ class Outlook {
   bool awaits_hosts_ = false;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

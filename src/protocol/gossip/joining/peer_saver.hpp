@@ -8,7 +8,7 @@
 
 #include "protocol/gossip/context.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Has the addresses of some live members kept, for finding the cluster again after a restart.
 ///
@@ -63,4 +63,4 @@ class PeerSaver {
   Instant next_save_ = never;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 #include "base/peer_address.hpp"
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void SeedWatch::watch(std::span<const HostPort> homes, std::span<const HostPort> hosts) {
   if (seeds_.empty()) last_round_ = context_.now;
@@ -86,4 +86,4 @@ Instant SeedWatch::next_deadline() const {
   return std::max(context_.now, last_round_ + std::max(interval, round_interval_min));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/joining/lan_search.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Keeps calling the seeds at which no member lives. Seeds that return with empty disks know only
 /// each other, and must be found while they listen, before they found a second cluster.
@@ -58,4 +58,4 @@ class SeedWatch {
   double share_ = 0;  // of the longest interval, for the next round
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

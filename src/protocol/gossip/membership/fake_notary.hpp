@@ -8,7 +8,7 @@
 #include "base/prng.hpp"
 #include "protocol/gossip/membership/notary.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Proofs by a hash: for tests and simulations, where nobody but the test itself forges any.
 class FakeNotary final : public Notary {
@@ -22,4 +22,4 @@ class FakeNotary final : public Notary {
   }
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "protocol/gossip/membership/record.hpp"
 #include "protocol/wire/tags.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr std::size_t lineage_word_digits = 16;
@@ -110,4 +110,4 @@ std::string foreign_cluster_text(const std::string& cluster) {
          "members. 'rollcall join' would merge them, and one would lose its groups";
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

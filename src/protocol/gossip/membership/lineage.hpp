@@ -10,7 +10,7 @@
 #include "base/bytes.hpp"
 #include "protocol/wire/messages.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Tells apart clusters that have the same name, so that a reused address does not merge them.
 ///
@@ -69,4 +69,4 @@ class Lineage {
 /// For operators; it follows the member's name or address.
 std::string foreign_cluster_text(const std::string& cluster);
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void LogRemoval::on_removed(const BeginLifeCommand& removal) {
   if (!applies(removal)) return;
@@ -29,4 +29,4 @@ bool LogRemoval::applies(const BeginLifeCommand& removal) const {
   return context_.is_taking_part() && context_.self_record().life.id == removal.ended;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "protocol/gossip/membership/membership.hpp"
 #include "protocol/gossip/node.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Begins a new life when the replicated log has removed this one.
 ///
@@ -45,4 +45,4 @@ class LogRemoval {
   std::optional<Pending> pending_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

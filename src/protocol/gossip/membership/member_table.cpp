@@ -9,7 +9,7 @@
 #include "protocol/gossip/facts/topics.hpp"
 #include "protocol/wire/tags.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Whether nothing but the digest tells the two records apart.
@@ -266,4 +266,4 @@ std::vector<Slot> MemberTable::take_changed() {
   return std::exchange(changed_, {});
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

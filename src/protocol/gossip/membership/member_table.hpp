@@ -19,7 +19,7 @@
 #include "protocol/gossip/membership/ring.hpp"
 #include "protocol/gossip/membership/slot_list.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Everything known about all members: one record per name, with indexes.
 ///
@@ -157,4 +157,4 @@ class MemberTable {
   std::size_t gathered_rtts_ = 0;  // measurements since new_rtts_ was emptied
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

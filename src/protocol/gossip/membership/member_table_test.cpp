@@ -15,7 +15,7 @@
 #include "base/sample_names_test.hpp"
 #include "base/samples.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 using namespace std::chrono_literals;
@@ -249,4 +249,4 @@ TEST(MemberTableTest, PutsMembersOnTheRingInAnOrderOfTheirLives) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -12,7 +12,7 @@
 #include "protocol/gossip/mutants.hpp"
 #include "protocol/wire/versions.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 Record record_of(const wire::Update& update, Instant now, std::uint8_t untold) {
@@ -485,4 +485,4 @@ void Membership::warn_now_and_then(std::string message) {
   context_.warn(std::move(message));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -10,7 +10,7 @@
 #include "protocol/gossip/detector/detector.hpp"
 #include "protocol/gossip/dissemination/gossip.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Told of what membership changes mean for the rest of a node.
 class MembershipListener {
@@ -109,4 +109,4 @@ class Membership {
   Instant next_reap_ = never;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

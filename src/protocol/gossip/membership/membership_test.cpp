@@ -11,7 +11,7 @@
 #include "protocol/gossip/node.hpp"
 #include "protocol/wire/datagram.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 Config config_of_a() {
@@ -83,4 +83,4 @@ TEST_F(MembershipTest, TellsOfANewLifeAsAJoinAlone) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 bool NameClaim::look_at(const Rival& rival) {
   if (rival_) return false;
@@ -48,4 +48,4 @@ Instant NameClaim::next_deadline() const {
   return std::min(ends_, next_look_);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

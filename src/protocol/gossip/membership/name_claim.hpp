@@ -8,7 +8,7 @@
 #include "protocol/gossip/detector/ping_log.hpp"
 #include "protocol/gossip/exchanges.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Decides which of two lives keeps a name that both claim. A life that answers keeps its name
 /// against one that has not joined yet; of two that have joined, the later life (by boot counter,
@@ -57,4 +57,4 @@ class NameClaim {
   Instant next_look_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

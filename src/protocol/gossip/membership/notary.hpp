@@ -9,7 +9,7 @@
 
 #include "base/bytes.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// What a member says of itself.
 enum class OwnWord : std::uint8_t { record, facts };
@@ -28,4 +28,4 @@ class Notary {
                                        std::string_view proof) const = 0;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

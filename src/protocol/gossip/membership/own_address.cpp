@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void OwnAddress::on_host(const HostNetwork& host) {
   host_ = host;
@@ -58,4 +58,4 @@ std::optional<Address> OwnAddress::on_deadline() {
   return std::nullopt;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

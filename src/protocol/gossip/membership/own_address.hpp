@@ -8,7 +8,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/neighbour_streams.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Judges the address that this member advertises: when to take another one, and what to tell the
 /// operator if others cannot reach it.
@@ -54,4 +54,4 @@ class OwnAddress {
   Instant next_look_ = never;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "protocol/wire/signed_text.hpp"
 #include "protocol/wire/tags.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr std::string_view no_identity = "no identity proves it (--identity-file)";
@@ -122,4 +122,4 @@ std::string_view objection(const FactList& list, const Record& owner, const Conf
   return is_its_word ? std::string_view() : not_its_word;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

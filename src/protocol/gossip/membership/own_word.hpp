@@ -15,7 +15,7 @@
 /// lives.
 ///
 /// Source: PROTOCOL.md, "Identities".
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// What the proof takes in a record's tags: its key, two lengths, an incarnation.
 inline constexpr std::size_t proof_tag_bytes_max = Notary::proof_bytes_max + 32;
@@ -45,4 +45,4 @@ std::optional<std::string_view> proof_of(const Record& record);
 /// Why a member's facts may not count; empty: they may.
 std::string_view objection(const FactList& list, const Record& owner, const Config& config);
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

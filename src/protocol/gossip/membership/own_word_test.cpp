@@ -14,7 +14,7 @@
 #include "protocol/wire/datagram.hpp"
 #include "protocol/wire/stream.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 using testing::HasSubstr;
@@ -194,4 +194,4 @@ TEST(FactsProof, IsForOneVersionOfOneMembersList) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

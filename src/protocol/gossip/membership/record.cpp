@@ -4,7 +4,7 @@
 
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 wire::Update to_update(const Record& record) {
   return {.name = record.name,
@@ -31,4 +31,4 @@ std::uint64_t record_hash(const Record& record) {
   return hash_combine(hash, hash_bytes(as_text(record.tags)));
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "base/time.hpp"
 #include "protocol/wire/messages.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 using wire::State;
 
@@ -79,4 +79,4 @@ wire::Update to_update(const Record& record);
 /// life, incarnation, address and tags. Suspicion does not count, for it passes by itself.
 std::uint64_t record_hash(const Record& record);
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Every standing with small numbers: all that the order can tell apart.
@@ -108,4 +108,4 @@ TEST(RecordHashTest, IgnoresSuspicionAndNoticesEverythingElse) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -7,7 +7,7 @@
 
 #include "base/check.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void Ring::begin_as(const Ring& base) {
   ROLLCALL_CHECK(base.base_ == nullptr);
@@ -109,4 +109,4 @@ std::size_t Ring::index_of(const Place& place) const {
   return index;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -9,7 +9,7 @@
 #include "base/ids.hpp"
 #include "protocol/gossip/membership/slot_list.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// The live members by the hash of their life: neighbours differ from restart to restart, and
 /// have nothing to do with names or racks. It may begin as another ring, and then keeps only what
@@ -59,4 +59,4 @@ class Ring {
   mutable std::vector<Place> pending_;  // not yet among own_
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

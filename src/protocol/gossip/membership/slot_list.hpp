@@ -8,7 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// A place in the member table, stable for as long as the name is known.
 enum class Slot : std::uint32_t {};
@@ -100,4 +100,4 @@ class SlotList {
   std::vector<Slot> own_;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "base/time.hpp"
 #include "rollcall/settings.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 using namespace std::chrono_literals;
 
@@ -43,4 +43,4 @@ struct VersionedSettings {
   std::vector<std::uint64_t> more = {};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

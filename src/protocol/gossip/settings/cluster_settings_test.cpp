@@ -6,7 +6,7 @@
 
 #include "protocol/gossip/config.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 std::vector<std::string> refused_fields(const ClusterSettings& settings,
@@ -46,4 +46,4 @@ TEST(SettingsVersionTest, IsOrderedByNumberThenByOrigin) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

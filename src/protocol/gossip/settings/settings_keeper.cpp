@@ -8,7 +8,7 @@
 #include "base/schema/cluster.hpp"
 #include "protocol/gossip/mutants.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 /// Part of the digest that pings and acks carry; 0 for what travels nowhere.
@@ -188,4 +188,4 @@ void SettingsKeeper::send_to(const Address& address) {
   context_.send(address, writer);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -11,7 +11,7 @@
 #include "protocol/gossip/dissemination/gossip.hpp"
 #include "protocol/gossip/settings/cluster_settings.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Told when other settings come into force.
 class SettingsListener {
@@ -77,4 +77,4 @@ class SettingsKeeper {
   Instant next_report_{};
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 
 #include "base/schema/cluster.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 constexpr LifeId low = {1, 1};
@@ -238,4 +238,4 @@ TEST_F(SettingsKeeperTest, GoesOnWhereAnEarlierLifeStopped) {
 }
 
 }  // namespace
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 
 #include "protocol/gossip/context.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 const Links::Link* Links::find(LinkId id) const {
   const auto link = std::ranges::find(links_, id, &Link::id);
@@ -163,4 +163,4 @@ void Links::close(LinkId id) {
   if (on_ended(id)) context_.effects->add(CloseLink{id});
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

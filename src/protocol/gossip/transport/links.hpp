@@ -9,7 +9,7 @@
 
 #include "protocol/gossip/node.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 struct Context;
 
@@ -91,4 +91,4 @@ class Links {
   bool has_carried_ = false;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

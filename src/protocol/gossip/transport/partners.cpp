@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void Partners::schedule() {
   if (next_tick_ != never) return;
@@ -68,4 +68,4 @@ void Partners::on_deadline() {
   next_tick_ = links.all().empty() && context_.partners.empty() ? never : context_.now + tick;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -7,7 +7,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/ping_log.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Chooses the few members that a node talks to while it uses links (Context::partners), and keeps
 /// a link to each. Gossip to random members would take thousands of connections for one crash.
@@ -40,4 +40,4 @@ class Partners {
   Instant next_tick_ = never;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

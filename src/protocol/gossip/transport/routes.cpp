@@ -6,7 +6,7 @@
 
 #include "protocol/gossip/context.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 namespace {
 
 bool asks_for(const Record& record, Transport transport) {
@@ -102,4 +102,4 @@ void Routes::on_member_changed(Slot slot) {
   links_.on_new_life(record.address, record.life.id);
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -8,7 +8,7 @@
 
 #include "protocol/gossip/transport/links.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Members with transport tcp or quic say so in this tag.
 inline constexpr std::string_view transport_tag = "rollcall.t";
@@ -62,4 +62,4 @@ class Routes {
   bool is_mixed_ = false;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 void UdpFallback::on_asked(Slot slot) {
   if (context_.config.profile == Profile::swim) return;
@@ -119,4 +119,4 @@ Instant UdpFallback::next_deadline() const {
   return cases_.empty() ? never : std::ranges::min(cases_, {}, &Case::next_try).next_try;
 }
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

@@ -7,7 +7,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/ping_log.hpp"
 
-namespace rollcall::core {
+namespace rollcall::gossip {
 
 /// Finds the members that answer over TCP but not over UDP, has their datagrams
 /// sent over links, and keeps trying UDP. One answer over UDP ends that. Transport udp only warns.
@@ -63,4 +63,4 @@ class UdpFallback {
   bool has_warned_ = false;
 };
 
-}  // namespace rollcall::core
+}  // namespace rollcall::gossip

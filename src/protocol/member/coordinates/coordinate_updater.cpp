@@ -8,12 +8,12 @@ namespace rollcall::member {
 namespace {
 
 /// Some of the other live members whose distance is known, from that place in their list on.
-std::vector<Sighting> sightings(const core::MemberTable& members, core::Slot self,
+std::vector<Sighting> sightings(const gossip::MemberTable& members, gossip::Slot self,
                                 std::size_t first) {
   std::vector<Sighting> seen;
-  const core::SlotList& live = members.live();
+  const gossip::SlotList& live = members.live();
   for (std::size_t i = 0; i < live.size() && seen.size() < Surveyor::sightings_max; ++i) {
-    const core::Slot slot = live[(first + i) % live.size()];
+    const gossip::Slot slot = live[(first + i) % live.size()];
     const Duration rtt = members.at(slot).rtt;
     if (slot == self || rtt <= Duration::zero()) continue;
     seen.push_back(
@@ -26,7 +26,7 @@ std::vector<Sighting> sightings(const core::MemberTable& members, core::Slot sel
 
 void CoordinateUpdater::on_deadline() {
   if (context_.now < due_ || context_.node().phase() != Phase::joined) return;
-  const core::MemberTable& members = context_.members();
+  const gossip::MemberTable& members = context_.members();
   const auto self = members.find(context_.node().life().id);
   if (members.live_count() < 2 || !self) return;
   if (surveys_++ == 0) {
@@ -41,7 +41,7 @@ void CoordinateUpdater::on_deadline() {
   const auto moved =
       surveyor_.survey(sightings(members, *self, surveys_ * Surveyor::sightings_max));
   if (!moved) return;
-  context_.set_facts(core::Topic::coordinates,
+  context_.set_facts(gossip::Topic::coordinates,
                      {{std::string(coordinates_key), encode_coordinates(*moved)}});
 }
 

@@ -153,11 +153,11 @@ std::optional<Coordinates> decode_coordinates(std::string_view encoded) {
   return Coordinates{.at = {numbers[0], numbers[1], numbers[2]}, .access = numbers[3]};
 }
 
-std::optional<Coordinates> coordinates_of(const core::MemberTable& members, core::Slot slot) {
-  const core::FactList* const told =
-      members.facts().find(slot, static_cast<std::uint8_t>(core::Topic::coordinates));
+std::optional<Coordinates> coordinates_of(const gossip::MemberTable& members, gossip::Slot slot) {
+  const gossip::FactList* const told =
+      members.facts().find(slot, static_cast<std::uint8_t>(gossip::Topic::coordinates));
   if (told == nullptr) return std::nullopt;
-  const core::FactMap facts = told->map();
+  const gossip::FactMap facts = told->map();
   const auto fact = facts.find(coordinates_key);
   return fact == facts.end() ? std::nullopt : decode_coordinates(fact->second);
 }

@@ -62,7 +62,7 @@ class Surveyor {
   std::optional<Coordinates> told_;
 };
 
-/// As members tell one another: a fact under core::Topic::coordinates.
+/// As members tell one another: a fact under gossip::Topic::coordinates.
 ///
 /// Source: PROTOCOL.md, "Facts".
 inline constexpr std::string_view coordinates_key = "at";
@@ -70,6 +70,6 @@ std::string encode_coordinates(const Coordinates& coordinates);
 /// Nothing, if these are none.
 std::optional<Coordinates> decode_coordinates(std::string_view encoded);
 /// What that member has told. All zeros: it has not found out yet.
-std::optional<Coordinates> coordinates_of(const core::MemberTable& members, core::Slot slot);
+std::optional<Coordinates> coordinates_of(const gossip::MemberTable& members, gossip::Slot slot);
 
 }  // namespace rollcall::member

@@ -19,7 +19,7 @@ bool EventRelay::on_command(CommandId id, const Command& command) {
     return true;
   }
   const bool is_leave =
-      std::get_if<core::LeaveCommand>(std::get_if<core::Command>(&command)) != nullptr;
+      std::get_if<gossip::LeaveCommand>(std::get_if<gossip::Command>(&command)) != nullptr;
   if (!is_leave || events_.rest(context_.now) == Duration::zero()) return false;
   leaves_.push_back(id);
   leave_at_ = std::min(leave_at_, context_.now + events_.rest(context_.now));
@@ -30,7 +30,7 @@ void EventRelay::on_deadline() {
   if (context_.now < leave_at_) return;
   leave_at_ = never;
   for (const CommandId id : std::exchange(leaves_, {})) {
-    context_.give_node(core::LeaveCommand{}, id);
+    context_.give_node(gossip::LeaveCommand{}, id);
   }
 }
 
@@ -39,16 +39,16 @@ void EventRelay::send(CommandId id, UserEvent event) {
   if (const auto sent = events_.send(event, context_.now); !sent) {
     return context_.refuse(id, sent.error());
   }
-  context_.set_facts(core::Topic::events, events_.facts());
+  context_.set_facts(gossip::Topic::events, events_.facts());
   if (const auto self = context_.members().find(context_.node().life().id)) {
     deliver(*self, std::move(event));
   }
   context_.answer(id);
 }
 
-void EventRelay::on_facts(core::Topic topic, const std::string& member) {
-  const core::MemberTable& members = context_.members();
-  const auto slot = topic == core::Topic::events ? members.find(member) : std::nullopt;
+void EventRelay::on_facts(gossip::Topic topic, const std::string& member) {
+  const gossip::MemberTable& members = context_.members();
+  const auto slot = topic == gossip::Topic::events ? members.find(member) : std::nullopt;
   if (!slot) return;
   const auto* const facts = members.facts().find(*slot, static_cast<std::uint8_t>(topic));
   if (facts == nullptr) return;
@@ -62,14 +62,14 @@ void EventRelay::on_facts(core::Topic topic, const std::string& member) {
   }
 }
 
-void EventRelay::after_input(std::span<const core::Slot>) {
+void EventRelay::after_input(std::span<const gossip::Slot>) {
   joined_at_ =
       context_.node().phase() == Phase::joined ? std::min(joined_at_, context_.now) : never;
 }
 
-void EventRelay::deliver(core::Slot sender, UserEvent event) const {
-  const core::Record& record = context_.members().at(sender);
-  context_.add(DeliverEvent{.sender = {.kind = core::EventKind::user_event,
+void EventRelay::deliver(gossip::Slot sender, UserEvent event) const {
+  const gossip::Record& record = context_.members().at(sender);
+  context_.add(DeliverEvent{.sender = {.kind = gossip::EventKind::user_event,
                                        .name = record.name,
                                        .life = record.life,
                                        .incarnation = record.incarnation,

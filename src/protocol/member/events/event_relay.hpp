@@ -20,14 +20,14 @@ class EventRelay final : public Extension {
         events_(boot, started) {}
 
   bool on_command(CommandId id, const Command& command) override;
-  void on_facts(core::Topic topic, const std::string& member) override;
+  void on_facts(gossip::Topic topic, const std::string& member) override;
   void on_deadline() override;
-  void after_input(std::span<const core::Slot> changed) override;
+  void after_input(std::span<const gossip::Slot> changed) override;
   [[nodiscard]] Instant next_deadline() const override { return leave_at_; }
 
  private:
   void send(CommandId id, UserEvent event);
-  void deliver(core::Slot sender, UserEvent event) const;
+  void deliver(gossip::Slot sender, UserEvent event) const;
 
   UserEvents events_;
   Instant joined_at_ = never;  // never while it is not in the cluster

@@ -96,13 +96,13 @@ Duration UserEvents::rest(Instant now) const {
   return std::max(sent_.back().at + leave_rest - now, Duration::zero());
 }
 
-core::FactMap UserEvents::facts() const {
-  core::FactMap facts;
+gossip::FactMap UserEvents::facts() const {
+  gossip::FactMap facts;
   for (const Sent& one : sent_) facts.emplace(one.key, one.encoded);
   return facts;
 }
 
-std::vector<UserEvent> UserEvents::hear(const std::string& sender, const core::FactMap& told,
+std::vector<UserEvent> UserEvents::hear(const std::string& sender, const gossip::FactMap& told,
                                         WallTime now, bool has_just_joined) {
   const auto [known, is_first] = heard_.try_emplace(sender);
   const bool is_replay = is_first && has_just_joined;

@@ -19,8 +19,8 @@
 
 namespace rollcall::member {
 
-/// The events that this member's programs send to all members, as facts under core::Topic::events,
-/// and a record of which events of other members were already delivered.
+/// The events that this member's programs send to all members, as facts under
+/// gossip::Topic::events, and a record of which events of other members were already delivered.
 ///
 /// Order:   those of one sender come in the order in which it sent them, each once.
 /// Errors:  overloaded, when so many were sent recently that the first ones may not have reached
@@ -45,13 +45,13 @@ class UserEvents {
   static std::expected<void, Error> check(const UserEvent& event);
   /// Adds one to those that all are told; it has passed check().
   std::expected<void, Error> send(const UserEvent& event, Instant now);
-  [[nodiscard]] core::FactMap facts() const;
+  [[nodiscard]] gossip::FactMap facts() const;
   /// For how long this member should stay for the sake of the last one.
   [[nodiscard]] Duration rest(Instant now) const;
 
   /// The events of that member that were not delivered yet. Because clocks differ, times only
   /// matter to a member that has just joined, and for senders that it has not heard before.
-  std::vector<UserEvent> hear(const std::string& sender, const core::FactMap& told, WallTime now,
+  std::vector<UserEvent> hear(const std::string& sender, const gossip::FactMap& told, WallTime now,
                               bool has_just_joined);
   /// Forgets senders that the cluster has forgotten.
   template <class IsKnown>

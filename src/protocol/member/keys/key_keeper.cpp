@@ -23,7 +23,7 @@ using seal::Key;
 using seal::KeyRing;
 using seal::SharedKeys;
 
-// The facts that each member tells under core::Topic::keys.
+// The facts that each member tells under gossip::Topic::keys.
 constexpr std::string_view has_fact = "has";  // ids, with commas between; seals with the first
 constexpr std::string_view change_fact = "change";  // the number of the latest change it followed
 constexpr std::string_view parcel_fact = "parcel";  // that change, if it was made there
@@ -69,20 +69,20 @@ std::uint64_t number_in(std::string_view text) {
   return number;
 }
 
-std::optional<std::string_view> fact(const core::MemberTable& members, core::Slot slot,
+std::optional<std::string_view> fact(const gossip::MemberTable& members, gossip::Slot slot,
                                      std::string_view key) {
-  const auto topic = static_cast<std::uint8_t>(core::Topic::keys);
-  const core::FactList* const list = members.facts().find(slot, topic);
+  const auto topic = static_cast<std::uint8_t>(gossip::Topic::keys);
+  const gossip::FactList* const list = members.facts().find(slot, topic);
   return list == nullptr ? std::nullopt : list->find(key);
 }
 
-std::uint64_t change_number(const core::MemberTable& members, core::Slot slot) {
+std::uint64_t change_number(const gossip::MemberTable& members, gossip::Slot slot) {
   return number_in(fact(members, slot, change_fact).value_or(""));
 }
 
 /// That of its identity.
-std::optional<seal::PublicKey> public_key_of(const core::Record& record) {
-  const auto proof = core::proof_of(record);
+std::optional<seal::PublicKey> public_key_of(const gossip::Record& record) {
+  const auto proof = gossip::proof_of(record);
   return proof ? seal::Identity::key_in(*proof) : std::nullopt;
 }
 
@@ -102,7 +102,7 @@ std::set<seal::PublicKey> keys_in(std::string_view text) {
   return keys;
 }
 
-bool is_running(const core::Record& record) {
+bool is_running(const gossip::Record& record) {
   return record.state == wire::State::alive || record.state == wire::State::suspect;
 }
 
@@ -118,7 +118,7 @@ Error refusal(std::string message) {
   return {ErrorCode::not_allowed, std::move(message), "key"};
 }
 
-bool is_given_up(const KeyChange& wanted, const core::Record& record) {
+bool is_given_up(const KeyChange& wanted, const gossip::Record& record) {
   return may_cut_off(wanted.cut_off, {.member = record.name,
                                       .running = is_running(record),
                                       .is_short_lived = is_short_lived(record.tags)});
@@ -126,11 +126,11 @@ bool is_given_up(const KeyChange& wanted, const core::Record& record) {
 
 /// The members for which a rule does not hold, but for those that may be cut off.
 template <class Rule>
-std::vector<std::string> unfit(const core::MemberTable& members, const KeyChange& wanted,
+std::vector<std::string> unfit(const gossip::MemberTable& members, const KeyChange& wanted,
                                Rule rule) {
   std::vector<std::string> names;
-  for (const core::Slot slot : members.slots()) {
-    const core::Record& record = members.at(slot);
+  for (const gossip::Slot slot : members.slots()) {
+    const gossip::Record& record = members.at(slot);
     if (!is_given_up(wanted, record) && !rule(slot, record)) names.push_back(record.name);
   }
   std::ranges::sort(names);
@@ -175,15 +175,15 @@ std::expected<std::uint32_t, Error> KeyKeeper::find(const std::string& id) const
 }
 
 /// A member that tells of no keys has none, if this one can hear such members at all.
-std::vector<std::string> KeyKeeper::ids_at(const core::MemberTable& members,
-                                           core::Slot slot) const {
+std::vector<std::string> KeyKeeper::ids_at(const gossip::MemberTable& members,
+                                           gossip::Slot slot) const {
   return ids_in(fact(members, slot, has_fact).value_or(keys_->accepts_open() ? "open" : ""));
 }
 
 /// A member that has joined just now does not know yet what the others have.
 std::optional<Error> KeyKeeper::objection(const KeyChange& wanted,
-                                          const core::MemberTable& members) const {
-  const auto unknown = unfit(members, wanted, [&](core::Slot slot, const core::Record& record) {
+                                          const gossip::MemberTable& members) const {
+  const auto unknown = unfit(members, wanted, [&](gossip::Slot slot, const gossip::Record& record) {
     return !is_running(record) || !ids_at(members, slot).empty();
   });
   if (!unknown.empty()) {
@@ -197,8 +197,8 @@ std::optional<Error> KeyKeeper::objection(const KeyChange& wanted,
 
 /// Members that are down keep their file: they can come back as long as one of its keys is known.
 std::optional<Error> KeyKeeper::objection_to_use(const KeyChange& wanted,
-                                                 const core::MemberTable& members) const {
-  const auto lacking = unfit(members, wanted, [&](core::Slot slot, const core::Record& record) {
+                                                 const gossip::MemberTable& members) const {
+  const auto lacking = unfit(members, wanted, [&](gossip::Slot slot, const gossip::Record& record) {
     const auto ids = ids_at(members, slot);
     return !is_running(record) || std::ranges::find(ids, wanted.key) != ids.end();
   });
@@ -208,13 +208,13 @@ std::optional<Error> KeyKeeper::objection_to_use(const KeyChange& wanted,
 }
 
 std::optional<Error> KeyKeeper::objection_to_removal(const KeyChange& wanted,
-                                                     const core::MemberTable& members) const {
+                                                     const gossip::MemberTable& members) const {
   const std::string first = seal::key_id_text(keys_->first().id);
   if (first == wanted.key) {
     return refusal("members encrypt with key " + wanted.key +
                    "; have them use another one first (`rollcall keys use`)");
   }
-  const auto sealing = unfit(members, wanted, [&](core::Slot slot, const core::Record& record) {
+  const auto sealing = unfit(members, wanted, [&](gossip::Slot slot, const gossip::Record& record) {
     const auto ids = ids_at(members, slot);
     return !is_running(record) ||
            (ids.front() != wanted.key && std::ranges::find(ids, first) != ids.end());
@@ -223,7 +223,7 @@ std::optional<Error> KeyKeeper::objection_to_removal(const KeyChange& wanted,
     return refusal(names_text(sealing) + " would be cut off: key " + wanted.key +
                    " is still in use there; `rollcall keys use " + first + "` changes that");
   }
-  const auto unsaved = unfit(members, wanted, [&](core::Slot slot, const core::Record& record) {
+  const auto unsaved = unfit(members, wanted, [&](gossip::Slot slot, const gossip::Record& record) {
     return !is_running(record) || !fact(members, slot, unsaved_fact);
   });
   if (!unsaved.empty()) {
@@ -232,8 +232,9 @@ std::optional<Error> KeyKeeper::objection_to_removal(const KeyChange& wanted,
                    "ROLLCALL_KEY, set the new one and restart");
   }
   // Also one that left: a machine that is restarted leaves first.
-  const auto down = unfit(
-      members, wanted, [](core::Slot, const core::Record& record) { return is_running(record); });
+  const auto down = unfit(members, wanted, [](gossip::Slot, const gossip::Record& record) {
+    return is_running(record);
+  });
   if (down.empty()) return std::nullopt;
   return refusal("not running, and may come back with key " + wanted.key +
                  " only: " + names_text(down) +
@@ -242,7 +243,7 @@ std::optional<Error> KeyKeeper::objection_to_removal(const KeyChange& wanted,
 }
 
 std::expected<KeyRing, Error> KeyKeeper::after(const KeyChange& wanted,
-                                               const core::MemberTable& members) const {
+                                               const gossip::MemberTable& members) const {
   const auto id = wanted.step == KeyStep::add ? 0 : find(wanted.key);
   if (!id) return std::unexpected(id.error());
   if (auto why = objection(wanted, members)) return std::unexpected(std::move(*why));
@@ -256,14 +257,14 @@ std::expected<KeyRing, Error> KeyKeeper::after(const KeyChange& wanted,
 
 // --- Expelling -------------------------------------------------------------------------------
 
-bool KeyKeeper::is_expelled(const core::Record& record) const {
+bool KeyKeeper::is_expelled(const gossip::Record& record) const {
   if (expelled_.empty()) return false;
   const auto key = public_key_of(record);
   return key && expelled_.contains(*key);
 }
 
 std::expected<std::set<seal::PublicKey>, Error> KeyKeeper::expelled_by(
-    const KeyChange& wanted, const core::MemberTable& members) const {
+    const KeyChange& wanted, const gossip::MemberTable& members) const {
   std::set<seal::PublicKey> expelled = expelled_;
   const auto refuse = [](const std::string& why) {
     return std::unexpected(invalid_option("expel", why));
@@ -293,11 +294,11 @@ std::expected<std::set<seal::PublicKey>, Error> KeyKeeper::expelled_by(
 }
 
 std::expected<std::vector<seal::Lid>, Error> KeyKeeper::lids_for_members(
-    const KeyChange& wanted, const core::MemberTable& members) const {
+    const KeyChange& wanted, const gossip::MemberTable& members) const {
   std::vector<seal::Lid> lids;
   std::vector<std::string> lacking;
-  for (const core::Slot slot : members.slots()) {
-    const core::Record& record = members.at(slot);
+  for (const gossip::Slot slot : members.slots()) {
+    const gossip::Record& record = members.at(slot);
     if (is_expelled(record) || (!is_running(record) && is_given_up(wanted, record))) continue;
     const auto key = public_key_of(record);
     const auto lid = key ? seal::lid_between(*identity_, *key, *key) : std::nullopt;
@@ -322,16 +323,16 @@ std::expected<std::vector<seal::Lid>, Error> KeyKeeper::lids_for_members(
   return lids;
 }
 
-std::uint64_t KeyKeeper::latest_number(const core::MemberTable& members) const {
+std::uint64_t KeyKeeper::latest_number(const gossip::MemberTable& members) const {
   std::uint64_t number = latest_.number;
-  for (const core::Slot slot : members.slots()) {
+  for (const gossip::Slot slot : members.slots()) {
     number = std::max(number, change_number(members, slot));
   }
   return number;
 }
 
 std::expected<void, Error> KeyKeeper::change(const KeyChange& wanted,
-                                             const core::MemberTable& members,
+                                             const gossip::MemberTable& members,
                                              std::uint64_t unix_milliseconds) {
   const SharedKeys before = keys_;
   const bool has_key = before->keys().size() > 1 || !before->accepts_open();
@@ -349,7 +350,7 @@ std::expected<void, Error> KeyKeeper::change(const KeyChange& wanted,
     return std::unexpected(std::move(why));
   };
   KeyChange step = wanted;
-  for (const core::Slot slot : members.slots()) {
+  for (const gossip::Slot slot : members.slots()) {
     if (is_expelled(members.at(slot))) step.cut_off.push_back(members.at(slot).name);
   }
   auto changed = after(step, members);
@@ -391,7 +392,7 @@ bool KeyKeeper::is_kept(const KeyRing& told) const {
          told.find(own->first().id) != nullptr;
 }
 
-bool KeyKeeper::follow(const core::MemberTable& members, std::string_view name) {
+bool KeyKeeper::follow(const gossip::MemberTable& members, std::string_view name) {
   const auto slot = members.find(name);
   if (!slot) return false;
   const auto parcel = fact(members, *slot, parcel_fact);
@@ -429,8 +430,8 @@ std::string KeyKeeper::text() const {
 
 // --- What is told ----------------------------------------------------------------------------
 
-core::FactMap KeyKeeper::facts() const {
-  core::FactMap facts;
+gossip::FactMap KeyKeeper::facts() const {
+  gossip::FactMap facts;
   facts.emplace(has_fact, joined(ids_of(*keys_), ","));
   if (latest_.number > 0) facts.emplace(change_fact, std::to_string(latest_.number));
   if (!parcel_.empty()) facts.emplace(parcel_fact, parcel_);
@@ -445,7 +446,7 @@ core::FactMap KeyKeeper::facts() const {
 // --- Over a restart --------------------------------------------------------------------------
 
 std::string KeyKeeper::kept() const {
-  core::FactMap facts = this->facts();
+  gossip::FactMap facts = this->facts();
   facts.erase(std::string(unsaved_fact));
   facts.emplace(maker_fact, latest_.maker);
   const auto encoded = wire::encode_tags(facts, keyring_bytes_max);
@@ -490,10 +491,10 @@ bool KeyKeeper::restore(std::string_view kept) {
   return in_force != now;
 }
 
-KeyReport KeyKeeper::report(const core::MemberTable& members) const {
+KeyReport KeyKeeper::report(const gossip::MemberTable& members) const {
   KeyReport report{.keys = ids_of(*keys_), .change = latest_.number};
-  for (const core::Slot slot : members.slots()) {
-    const core::Record& record = members.at(slot);
+  for (const gossip::Slot slot : members.slots()) {
+    const gossip::Record& record = members.at(slot);
     report.members.push_back(
         {.member = record.name,
          .running = is_running(record),

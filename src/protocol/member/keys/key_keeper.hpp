@@ -22,9 +22,9 @@ namespace rollcall::member {
 
 /// Changes the cluster's keys on one member, and follows changes made on others.
 ///
-/// Every member announces the ids of its keys (core::Topic::keys). The member on which a change was
-/// made also publishes all keys, in a parcel that only members with one of them can open. Once a
-/// member was expelled, a separate parcel is sealed for each of the others with its identity
+/// Every member announces the ids of its keys (gossip::Topic::keys). The member on which a change
+/// was made also publishes all keys, in a parcel that only members with one of them can open. Once
+/// a member was expelled, a separate parcel is sealed for each of the others with its identity
 /// instead.
 ///
 /// Order:   changes by (number, name of their maker); each member follows the latest.
@@ -42,10 +42,10 @@ class KeyKeeper {
         identity_(std::move(identity)) {}
 
   /// Makes the change here. The facts to tell are others then.
-  std::expected<void, Error> change(const KeyChange& wanted, const core::MemberTable& members,
+  std::expected<void, Error> change(const KeyChange& wanted, const gossip::MemberTable& members,
                                     std::uint64_t unix_milliseconds);
   /// Looks at what that member tells. Returns whether its keys were taken over.
-  [[nodiscard]] bool follow(const core::MemberTable& members, std::string_view name);
+  [[nodiscard]] bool follow(const gossip::MemberTable& members, std::string_view name);
   /// The keys in force, and where they were changed: what readers are told.
   [[nodiscard]] std::string text() const;
 
@@ -65,8 +65,8 @@ class KeyKeeper {
 
   [[nodiscard]] const seal::SharedKeys& keys() const { return keys_; }
   /// What this member tells.
-  [[nodiscard]] core::FactMap facts() const;
-  [[nodiscard]] KeyReport report(const core::MemberTable& members) const;
+  [[nodiscard]] gossip::FactMap facts() const;
+  [[nodiscard]] KeyReport report(const gossip::MemberTable& members) const;
 
  private:
   struct Change {
@@ -76,28 +76,28 @@ class KeyKeeper {
   };
 
   [[nodiscard]] std::expected<seal::KeyRing, Error> after(const KeyChange& wanted,
-                                                          const core::MemberTable& members) const;
+                                                          const gossip::MemberTable& members) const;
   [[nodiscard]] std::expected<seal::KeyRing, Error> with(const std::string& text) const;
   [[nodiscard]] std::expected<std::uint32_t, Error> find(const std::string& id) const;
-  [[nodiscard]] std::uint64_t latest_number(const core::MemberTable& members) const;
-  [[nodiscard]] std::vector<std::string> ids_at(const core::MemberTable& members,
-                                                core::Slot slot) const;
+  [[nodiscard]] std::uint64_t latest_number(const gossip::MemberTable& members) const;
+  [[nodiscard]] std::vector<std::string> ids_at(const gossip::MemberTable& members,
+                                                gossip::Slot slot) const;
   [[nodiscard]] std::optional<Error> objection(const KeyChange& wanted,
-                                               const core::MemberTable& members) const;
+                                               const gossip::MemberTable& members) const;
   [[nodiscard]] std::optional<Error> objection_to_use(const KeyChange& wanted,
-                                                      const core::MemberTable& members) const;
+                                                      const gossip::MemberTable& members) const;
   [[nodiscard]] std::optional<Error> objection_to_removal(const KeyChange& wanted,
-                                                          const core::MemberTable& members) const;
+                                                          const gossip::MemberTable& members) const;
   [[nodiscard]] bool is_kept(const seal::KeyRing& told) const;
   [[nodiscard]] bool was_removed(const std::string& id,
                                  const std::vector<std::string>& in_force) const;
   void note_removal(const KeyChange& wanted, const seal::KeyRing& changed);
-  [[nodiscard]] bool is_expelled(const core::Record& record) const;
+  [[nodiscard]] bool is_expelled(const gossip::Record& record) const;
   /// With the public keys of the members that the change expels.
   [[nodiscard]] std::expected<std::set<seal::PublicKey>, Error> expelled_by(
-      const KeyChange& wanted, const core::MemberTable& members) const;
+      const KeyChange& wanted, const gossip::MemberTable& members) const;
   [[nodiscard]] std::expected<std::vector<seal::Lid>, Error> lids_for_members(
-      const KeyChange& wanted, const core::MemberTable& members) const;
+      const KeyChange& wanted, const gossip::MemberTable& members) const;
 
   seal::SharedKeys keys_;
   std::string cluster_;

@@ -43,15 +43,15 @@ class KeyKeeperTest : public testing::Test {
     tell(name);
   }
   void set_state(const std::string& name, wire::State state) {
-    core::Record record{.name = name, .life = {.id = hosts_.at(name).life}, .state = state};
+    gossip::Record record{.name = name, .life = {.id = hosts_.at(name).life}, .state = state};
     record.address = Address::v4(10, 0, 0, 1, 7420);
     if (const seal::SharedIdentity& identity = identities_[name]) {
-      record.tags = core::signed_tags(record, IdentityNotary(identity));
+      record.tags = gossip::signed_tags(record, IdentityNotary(identity));
     }
     members_.put(std::move(record));
   }
   void tell(const std::string& name) {
-    core::FactList list(static_cast<std::uint8_t>(core::Topic::keys), true);
+    gossip::FactList list(static_cast<std::uint8_t>(gossip::Topic::keys), true);
     list.set(hosts_.at(name).keeper.facts());
     members_.put_facts(*members_.find(name), list);
   }
@@ -84,7 +84,7 @@ class KeyKeeperTest : public testing::Test {
 
   std::map<std::string, Host> hosts_;
   std::map<std::string, seal::SharedIdentity> identities_;
-  core::MemberTable members_;
+  gossip::MemberTable members_;
   std::uint64_t lives_ = 0;
   std::uint64_t now_ = 1'000;
 };
@@ -188,7 +188,7 @@ TEST_F(KeyKeeperTest, AMemberThatHasJustJoinedWaitsUntilItKnowsTheOthers) {
   start("a"_host, seal::key_one);
   start("b"_host, seal::key_one);
   members_.put_facts(*members_.find("a"_host),
-                     core::FactList(static_cast<std::uint8_t>(core::Topic::keys), true));
+                     gossip::FactList(static_cast<std::uint8_t>(gossip::Topic::keys), true));
 
   const KeyChange addition{.step = KeyStep::add, .key = seal::key_two};
   EXPECT_THAT(change("b"_host, addition),
@@ -203,7 +203,7 @@ TEST_F(KeyKeeperTest, ALaterChangeCountsWhateverItsMakerHasHeardOf) {
   }
   EXPECT_EQ(change("a"_host, {.step = KeyStep::add, .key = seal::key_two}), "");
   members_.put_facts(*members_.find("a"_host),
-                     core::FactList(static_cast<std::uint8_t>(core::Topic::keys), true));
+                     gossip::FactList(static_cast<std::uint8_t>(gossip::Topic::keys), true));
   now_ += 10;
   EXPECT_EQ(change("b"_host, {.step = KeyStep::remove, .key = "open", .cut_off = {"a"_host}}), "");
   tell("a"_host);

@@ -75,8 +75,8 @@ void KeyRotation::answer_when_stored(CommandId id) {
   });
 }
 
-void KeyRotation::on_facts(core::Topic topic, const std::string& member) {
-  if (topic != core::Topic::keys || !keeper_) return;
+void KeyRotation::on_facts(gossip::Topic topic, const std::string& member) {
+  if (topic != gossip::Topic::keys || !keeper_) return;
   const std::uint64_t before = keeper_->latest();
   if (keeper_->follow(context_.members(), member)) return use_new_keys();
   // The keys are the same, but somebody may have been expelled.
@@ -107,7 +107,7 @@ void KeyRotation::on_stored(const Persist& value, const WriteResult& result) {
 }
 
 void KeyRotation::publish() {
-  context_.set_facts(core::Topic::keys, keeper_->facts());
+  context_.set_facts(gossip::Topic::keys, keeper_->facts());
 }
 
 }  // namespace rollcall::member

@@ -30,7 +30,7 @@ class KeyRotation final : public Extension {
 
   void start() override;
   bool on_command(CommandId id, const Command& command) override;
-  void on_facts(core::Topic topic, const std::string& member) override;
+  void on_facts(gossip::Topic topic, const std::string& member) override;
   void on_stored(const Persist& value, const WriteResult& result) override;
 
   /// Errors: not_allowed, without keys.

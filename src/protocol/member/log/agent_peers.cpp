@@ -15,7 +15,7 @@ namespace {
 /// The tag that tells who stands and falls together.
 constexpr std::string_view zone_tag = "zone";
 
-void read_advertisement(const core::Record& record, consensus::Peer& peer) {
+void read_advertisement(const gossip::Record& record, consensus::Peer& peer) {
   const auto text = wire::find_tag(record.tags, advertisement_tag);
   const auto vote = text ? parse_advertisement(*text) : std::nullopt;
   if (!vote) return;
@@ -40,8 +40,8 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.avoids_leading = vote->avoids_leading;
 }
 
-consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {
-  const core::Record& record = table.at(slot);
+consensus::Peer to_peer(const gossip::MemberTable& table, gossip::Slot slot) {
+  const gossip::Record& record = table.at(slot);
   consensus::Peer peer;
   peer.name = record.name;
   peer.life = record.life;
@@ -50,7 +50,7 @@ consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {
   peer.takes_part = false;
   peer.was_forced_out = record.state == consensus::Peer::State::left &&
                         !record.witness.is_nobody() && record.witness != record.life.id;
-  if (const auto zone = core::tag_of(table, slot, zone_tag)) peer.zone = *zone;
+  if (const auto zone = gossip::tag_of(table, slot, zone_tag)) peer.zone = *zone;
   read_advertisement(record, peer);
   return peer;
 }
@@ -61,7 +61,7 @@ bool differs_beyond_knowing_a_log(consensus::Peer before, const consensus::Peer&
 }
 
 /// In a large cluster, most members have never probed each other. Zero if nothing is known.
-Duration round_trip_to(const core::MemberTable& table, core::Slot self, core::Slot other) {
+Duration round_trip_to(const gossip::MemberTable& table, gossip::Slot self, gossip::Slot other) {
   if (table.at(other).rtt > Duration::zero()) return table.at(other).rtt;
   const auto here = coordinates_of(table, self);
   const auto there = coordinates_of(table, other);
@@ -70,17 +70,17 @@ Duration round_trip_to(const core::MemberTable& table, core::Slot self, core::Sl
 
 }  // namespace
 
-bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Slot> changed,
+bool AgentPeers::update(const gossip::MemberTable& table, std::span<const gossip::Slot> changed,
                         bool knows_log) {
   bool is_news = forget_gone(table, changed);
-  for (const core::Slot slot : changed) {
+  for (const gossip::Slot slot : changed) {
     if (!table.is_used(slot)) continue;
     consensus::Peer peer = to_peer(table, slot);
-    std::shared_ptr<const consensus::Peer>& known = by_slot_[core::index_of(slot)];
+    std::shared_ptr<const consensus::Peer>& known = by_slot_[gossip::index_of(slot)];
     if (known) peer.round_trip = known->round_trip;
     if (!known) {
-      const auto name = [this](core::Slot one) -> const std::string& {
-        return by_slot_[core::index_of(one)]->name;
+      const auto name = [this](gossip::Slot one) -> const std::string& {
+        return by_slot_[gossip::index_of(one)]->name;
       };
       order_.insert(std::ranges::lower_bound(order_, peer.name, {}, name), slot);
     } else if (*known == peer) {
@@ -93,10 +93,11 @@ bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Sl
 }
 
 /// Those whose slot is empty or has a tenant of another name.
-bool AgentPeers::forget_gone(const core::MemberTable& table, std::span<const core::Slot> changed) {
+bool AgentPeers::forget_gone(const gossip::MemberTable& table,
+                             std::span<const gossip::Slot> changed) {
   bool is_any_gone = false;
-  for (const core::Slot slot : changed) {
-    const std::size_t index = core::index_of(slot);
+  for (const gossip::Slot slot : changed) {
+    const std::size_t index = gossip::index_of(slot);
     if (index >= by_slot_.size()) by_slot_.resize(index + 1);
     std::shared_ptr<const consensus::Peer>& known = by_slot_[index];
     if (!known || (table.is_used(slot) && table.at(slot).name == known->name)) continue;
@@ -104,15 +105,15 @@ bool AgentPeers::forget_gone(const core::MemberTable& table, std::span<const cor
     is_any_gone = true;
   }
   if (is_any_gone) {
-    std::erase_if(order_, [this](core::Slot slot) { return !by_slot_[core::index_of(slot)]; });
+    std::erase_if(order_, [this](gossip::Slot slot) { return !by_slot_[gossip::index_of(slot)]; });
   }
   return is_any_gone;
 }
 
-bool AgentPeers::measure(const core::MemberTable& table, core::Slot self) {
+bool AgentPeers::measure(const gossip::MemberTable& table, gossip::Slot self) {
   bool is_news = false;
-  for (const core::Slot slot : order_) {
-    std::shared_ptr<const consensus::Peer>& known = by_slot_[core::index_of(slot)];
+  for (const gossip::Slot slot : order_) {
+    std::shared_ptr<const consensus::Peer>& known = by_slot_[gossip::index_of(slot)];
     if (known->log.is_nobody() || !known->is_live()) continue;
     const Duration measured = round_trip_to(table, self, slot);
     const Duration tolerance =
@@ -134,7 +135,7 @@ bool AgentPeers::has_live_log() const {
 consensus::Peers AgentPeers::list() const {
   consensus::Peers::Shared list;
   list.reserve(order_.size());
-  for (const core::Slot slot : order_) list.push_back(by_slot_[core::index_of(slot)]);
+  for (const gossip::Slot slot : order_) list.push_back(by_slot_[gossip::index_of(slot)]);
   return consensus::Peers::from_sorted(std::move(list));
 }
 

@@ -19,19 +19,19 @@ class AgentPeers {
  public:
   /// Takes over the records in the given slots; true if the list is another now.
   /// With `knows_log`, it is no news that another member has found the log too.
-  bool update(const core::MemberTable& table, std::span<const core::Slot> changed,
+  bool update(const gossip::MemberTable& table, std::span<const gossip::Slot> changed,
               bool knows_log = false);
   /// Updates the round trips to the members that store a log; true if one has clearly changed.
-  bool measure(const core::MemberTable& table, core::Slot self);
+  bool measure(const gossip::MemberTable& table, gossip::Slot self);
   [[nodiscard]] consensus::Peers list() const;
   /// Whether a live member stores a log.
   [[nodiscard]] bool has_live_log() const;
 
  private:
-  bool forget_gone(const core::MemberTable& table, std::span<const core::Slot> changed);
+  bool forget_gone(const gossip::MemberTable& table, std::span<const gossip::Slot> changed);
 
   consensus::Peers::Shared by_slot_;  // null: nobody
-  std::vector<core::Slot> order_;     // those that are not null, by name
+  std::vector<gossip::Slot> order_;   // those that are not null, by name
 };
 
 }  // namespace rollcall::member

@@ -46,13 +46,13 @@ TEST(AdvertisementTest, SaysTheSameWhenItIsReadBack) {
       << "a later version says more";
   Tags own{{std::string(advertisement_tag), advertisement_text(leaving) + "65535"}};
   add_version_tag(own);
-  own.emplace(core::Lineage::tag, "0123456789abcdef");
-  own.emplace(core::restart_tag, "1798504318233");
-  own.emplace(core::transport_tag, "quic");
-  own.emplace(core::proxy_tag, "1");
-  own.emplace(core::more_tags_tag, "");
+  own.emplace(gossip::Lineage::tag, "0123456789abcdef");
+  own.emplace(gossip::restart_tag, "1798504318233");
+  own.emplace(gossip::transport_tag, "quic");
+  own.emplace(gossip::proxy_tag, "1");
+  own.emplace(gossip::more_tags_tag, "");
   own.emplace(services_tag, "");
-  EXPECT_LE(wire::encode_tags(own)->size(), core::system_tags_bytes_max);
+  EXPECT_LE(wire::encode_tags(own)->size(), gossip::system_tags_bytes_max);
 }
 
 TEST(AdvertisementTest, RefusesWhatNobodyOfThisVersionWrote) {
@@ -65,8 +65,8 @@ TEST(AdvertisementTest, RefusesWhatNobodyOfThisVersionWrote) {
 
 class AgentPeersTest : public testing::Test {
  protected:
-  core::Slot put(const std::string& name, const wire::Tags& tags = {},
-                 core::State state = core::State::alive) {
+  gossip::Slot put(const std::string& name, const wire::Tags& tags = {},
+                   gossip::State state = gossip::State::alive) {
     return table_.put({.name = name,
                        .life = {1, {1, hash_bytes(name)}},
                        .state = state,
@@ -80,14 +80,14 @@ class AgentPeersTest : public testing::Test {
     return names;
   }
 
-  core::MemberTable table_;
+  gossip::MemberTable table_;
   AgentPeers peers_;
 };
 
 TEST_F(AgentPeersTest, ListsEverybodyByName) {
   put("c"_host);
-  put("a"_host, {}, core::State::failed);
-  put("b"_host, {}, core::State::left);
+  put("a"_host, {}, gossip::State::failed);
+  put("b"_host, {}, gossip::State::left);
 
   EXPECT_TRUE(update());
 
@@ -108,7 +108,7 @@ TEST_F(AgentPeersTest, ReadsZoneAndStandingFromTheTags) {
 }
 
 TEST_F(AgentPeersTest, WhatIsNoneOfItsMatterIsNoNews) {
-  const core::Slot slot = put("a"_host);
+  const gossip::Slot slot = put("a"_host);
   EXPECT_TRUE(update());
 
   table_.set_rtt(slot, std::chrono::milliseconds(3));
@@ -118,7 +118,7 @@ TEST_F(AgentPeersTest, WhatIsNoneOfItsMatterIsNoNews) {
 }
 
 TEST_F(AgentPeersTest, ForgetsWhoIsGoneAndLetsHimComeBack) {
-  const core::Slot slot = put("a"_host);
+  const gossip::Slot slot = put("a"_host);
   put("b"_host);
   update();
 
@@ -132,7 +132,7 @@ TEST_F(AgentPeersTest, ForgetsWhoIsGoneAndLetsHimComeBack) {
 }
 
 TEST_F(AgentPeersTest, ATenantOfAnotherNameTakesTheSlotOver) {
-  const core::Slot slot = put("a"_host);
+  const gossip::Slot slot = put("a"_host);
   update();
 
   table_.erase(slot);
@@ -148,7 +148,7 @@ TEST_F(AgentPeersTest, ListsShareThePeersThatDidNotChange) {
   update();
   const consensus::Peers before = peers_.list();
 
-  put("b"_host, {}, core::State::failed);
+  put("b"_host, {}, gossip::State::failed);
   update();
 
   EXPECT_EQ(peers_.list().find("a"_host), before.find("a"_host));

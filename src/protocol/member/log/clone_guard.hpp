@@ -18,7 +18,7 @@ class CloneGuard final : public Extension {
   using Extension::Extension;
 
   bool on_command(CommandId id, const Command& command) override;
-  void after_input(std::span<const core::Slot> changed) override;
+  void after_input(std::span<const gossip::Slot> changed) override;
 
  private:
   std::uint64_t voter_ = 0;

@@ -11,7 +11,7 @@
 namespace rollcall::member {
 namespace {
 
-bool has_left_for_good(const core::Record& record) {
+bool has_left_for_good(const gossip::Record& record) {
   if (record.state != LifeState::left) return false;
   const auto vote =
       parse_advertisement(wire::find_tag(record.tags, advertisement_tag).value_or(""));
@@ -26,10 +26,10 @@ bool LineageKeeper::on_command(CommandId, const Command& command) {
   return false;
 }
 
-void LineageKeeper::after_input(std::span<const core::Slot> changed) {
-  for (const core::Slot slot : changed) {
+void LineageKeeper::after_input(std::span<const gossip::Slot> changed) {
+  for (const gossip::Slot slot : changed) {
     if (!context_.members().is_used(slot)) continue;
-    const core::Record& record = context_.members().at(slot);
+    const gossip::Record& record = context_.members().at(slot);
     const bool is_news = has_left_for_good(record) ? lineage_.forget(record.name)
                                                    : lineage_.remember(record.name, record.tags);
     if (is_news && lineage_.is_established()) {
@@ -37,7 +37,7 @@ void LineageKeeper::after_input(std::span<const core::Slot> changed) {
     }
   }
   if (std::exchange(advertised_, lineage_.ids()) != lineage_.ids()) {
-    context_.set_system_tag(core::Lineage::tag, lineage_.tag_text());
+    context_.set_system_tag(gossip::Lineage::tag, lineage_.tag_text());
     store_at_ = context_.now;
   }
   if (context_.now < store_at_) return;

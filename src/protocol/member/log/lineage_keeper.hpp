@@ -7,21 +7,22 @@
 
 namespace rollcall::member {
 
-/// Establishes the node's core::Lineage, feeds it the members' names, advertises it and stores it.
+/// Establishes the node's gossip::Lineage, feeds it the members' names, advertises it and stores
+/// it.
 class LineageKeeper final : public Extension {
  public:
-  LineageKeeper(Context& context, core::Lineage& lineage)
+  LineageKeeper(Context& context, gossip::Lineage& lineage)
       : Extension(context),
         lineage_(lineage),
         advertised_(lineage.ids()) {}
 
   bool on_command(CommandId id, const Command& command) override;
-  void after_input(std::span<const core::Slot> changed) override;
+  void after_input(std::span<const gossip::Slot> changed) override;
   [[nodiscard]] Instant next_deadline() const override { return store_at_; }
 
  private:
-  core::Lineage& lineage_;
-  core::Lineage::Ids advertised_;
+  gossip::Lineage& lineage_;
+  gossip::Lineage::Ids advertised_;
   Instant store_at_ = never;
 };
 

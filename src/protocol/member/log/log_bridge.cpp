@@ -10,7 +10,7 @@
 
 namespace rollcall::member {
 
-Duration copy_interval(Duration time_per_member, const core::Node& node) {
+Duration copy_interval(Duration time_per_member, const gossip::Node& node) {
   const auto members = static_cast<std::int64_t>(node.members().size());
   return std::min(time_per_member * members * (1 + node.lag() / consensus::Timing::usual_lag),
                   consensus::Timing::copy_interval_max);
@@ -23,7 +23,8 @@ bool LogBridge::on_command(CommandId id, const Command& command) {
     advertise(*advertisement);
     return true;
   }
-  const auto* const set = std::get_if<core::SetTagsCommand>(std::get_if<core::Command>(&command));
+  const auto* const set =
+      std::get_if<gossip::SetTagsCommand>(std::get_if<gossip::Command>(&command));
   if (set != nullptr) set_tags(id, set->tags);
   return set != nullptr;
 }
@@ -46,7 +47,7 @@ void LogBridge::advertise(const Advertisement& advertisement) {
 /// Otherwise its record would travel to all a second time. It takes that back if all those end
 /// before it follows the log.
 void LogBridge::anticipate_log() {
-  const core::Node& node = context_.node();
+  const gossip::Node& node = context_.node();
   const bool is_new = node.is_introducing_itself() ||
                       (advertised_ && !may_create_log_ && node.awaits_first_batch());
   if (knows_log_ || (!anticipates_log_ && !is_new)) return;
@@ -58,7 +59,7 @@ void LogBridge::set_tags(CommandId id, Tags tags) {
   for (const auto& tag : context_.node().config().tags) {
     if (is_system_tag(tag.first)) tags.insert(tag);
   }
-  context_.give_node(core::SetTagsCommand{std::move(tags)}, id);
+  context_.give_node(gossip::SetTagsCommand{std::move(tags)}, id);
 }
 
 /// Batches end everywhere at once, and the log is in no hurry to hear of that.
@@ -76,27 +77,27 @@ void LogBridge::follow_batches(bool has_batches) {
 /// It has no deadline of its own, because it is never urgent.
 void LogBridge::measure_distances() {
   if (context_.now < measure_at_ || has_batches_) return;
-  const core::MemberTable& members = context_.members();
+  const gossip::MemberTable& members = context_.members();
   measure_at_ = context_.now + Surveyor::rest(members.live_count());
   const auto self = members.find(context_.node().life().id);
   if (self && peers_.measure(members, *self)) are_peers_new_ = true;
 }
 
-void LogBridge::note_changes(std::span<const core::Slot> changed) {
-  const core::MemberTable& members = context_.members();
+void LogBridge::note_changes(std::span<const gossip::Slot> changed) {
+  const gossip::MemberTable& members = context_.members();
   are_peers_new_ = true;
   last_change_ = context_.now;
   first_change_ = std::min(first_change_, context_.now);
-  has_any_ended_ = has_any_ended_ || std::ranges::any_of(changed, [&](core::Slot slot) {
-                     return members.is_used(slot) && !core::is_live(members.at(slot).state);
+  has_any_ended_ = has_any_ended_ || std::ranges::any_of(changed, [&](gossip::Slot slot) {
+                     return members.is_used(slot) && !gossip::is_live(members.at(slot).state);
                    });
 }
 
 /// A member that is still joining, or is kept out, must not be taken for alone: it could bootstrap
 /// a second log.
-void LogBridge::after_input(std::span<const core::Slot> changed) {
+void LogBridge::after_input(std::span<const gossip::Slot> changed) {
   if (!has_log_) return;
-  const core::Node& node = context_.node();
+  const gossip::Node& node = context_.node();
   const bool has_batches = node.batch_interval() != Duration::zero();
   if (!changed.empty() && peers_.update(node.members(), changed, has_batches && knows_log_)) {
     note_changes(changed);

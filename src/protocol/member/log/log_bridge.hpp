@@ -9,7 +9,7 @@ namespace rollcall::member {
 
 /// How long to wait between two copies of the member list: longer in a larger cluster, and on a
 /// busier machine. One change is thus passed on at once, and a thousand joins cost few copies.
-Duration copy_interval(Duration time_per_member, const core::Node& node);
+Duration copy_interval(Duration time_per_member, const gossip::Node& node);
 
 /// Between gossip and the replicated log: the members go one way, and this member's Advertisement
 /// goes the other. It also keeps rollcall's own tags when a user sets the rest.
@@ -19,7 +19,7 @@ class LogBridge final : public Extension {
   LogBridge(Context& context, bool has_log);
 
   bool on_command(CommandId id, const Command& command) override;
-  void after_input(std::span<const core::Slot> changed) override;
+  void after_input(std::span<const gossip::Slot> changed) override;
   [[nodiscard]] Instant next_deadline() const override { return std::min(due_, refresh_at_); }
 
  private:
@@ -27,7 +27,7 @@ class LogBridge final : public Extension {
   void anticipate_log();
   void follow_batches(bool has_batches);
   void measure_distances();
-  void note_changes(std::span<const core::Slot> changed);
+  void note_changes(std::span<const gossip::Slot> changed);
   void set_tags(CommandId id, Tags tags);
 
   bool has_log_;

@@ -17,19 +17,19 @@
 namespace rollcall::member {
 namespace {
 
-using core::ExchangeId;
+using gossip::ExchangeId;
 
 /// To connect and to be heard; and between two replies while the answer is awaited.
 constexpr Duration connect_timeout = std::chrono::seconds(5);
 constexpr Duration reply_timeout = 2 * QueryServer::keepalive_interval;
 
-core::StreamId call_of(ExchangeId id) {
-  return core::StreamId{static_cast<std::uint64_t>(id)};
+gossip::StreamId call_of(ExchangeId id) {
+  return gossip::StreamId{static_cast<std::uint64_t>(id)};
 }
 
-bool matches(const core::MemberTable& members, core::Slot slot, const Query& query) {
+bool matches(const gossip::MemberTable& members, gossip::Slot slot, const Query& query) {
   const auto has_tag = [&](const auto& tag) {
-    return !is_system_tag(tag.first) && core::tag_of(members, slot, tag.first) == tag.second;
+    return !is_system_tag(tag.first) && gossip::tag_of(members, slot, tag.first) == tag.second;
   };
   const auto is_wanted = [&](const Service& service) {
     return equals_ignoring_case(service.name, query.service);
@@ -93,16 +93,16 @@ void QueryClient::start_query(CommandId id, const StartQuery& start) {
 /// A member that was named is asked even if it has failed: its answer says so.
 std::expected<std::deque<QueryClient::Target>, Error> QueryClient::targets_of(
     const Query& query) const {
-  const core::MemberTable& members = context_.members();
+  const gossip::MemberTable& members = context_.members();
   for (const std::string& name : query.members) {
     if (members.find(name)) continue;
     return std::unexpected(
         Error{ErrorCode::unknown_member, "no member named '" + shown(name) + "' is known", {}});
   }
   std::deque<Target> targets;
-  for (const core::Slot slot : members.slots()) {
-    const core::Record& record = members.at(slot);
-    const bool is_meant = query.members.empty() ? core::is_live(record.state)
+  for (const gossip::Slot slot : members.slots()) {
+    const gossip::Record& record = members.at(slot);
+    const bool is_meant = query.members.empty() ? gossip::is_live(record.state)
                                                 : std::ranges::find(query.members, record.name) !=
                                                       query.members.end();
     if (is_meant && matches(members, slot, query)) {
@@ -135,7 +135,7 @@ void QueryClient::ask(CommandId query, Running& running) {
   const bool is_local = target.name == context_.node().config().name;
   streams_.emplace(id, Stream{.query = query, .target = target, .is_local = is_local});
   if (!is_local) {
-    return context_.effects->add(core::StartExchange{id, target.address, {}, connect_timeout});
+    return context_.effects->add(gossip::StartExchange{id, target.address, {}, connect_timeout});
   }
   server_.call_locally(call_of(id),
                        {.name = running.query.name,
@@ -168,7 +168,7 @@ ByteVector QueryClient::question(ExchangeId id, Bytes handshake, Instant now) co
 void QueryClient::fetch(ExchangeId id) {
   if (streams_.at(id).is_local) return server_.fetch(call_of(id));
   context_.effects->add(
-      core::ContinueExchange{id, context_.frame(wire::AnswerWanted{}), reply_timeout});
+      gossip::ContinueExchange{id, context_.frame(wire::AnswerWanted{}), reply_timeout});
 }
 
 // --- Replies ---------------------------------------------------------------------------------
@@ -218,10 +218,10 @@ void QueryClient::on_answer(ExchangeId id, wire::AnswerState state, std::string 
   end_stream(id, AnswerState::silent, "it answers in parts, which were not asked for");
 }
 
-void QueryClient::on_failed(ExchangeId id, core::ExchangeError error) {
-  std::string why = "it cannot be reached: " + std::string(core::to_text(error));
-  if (error == core::ExchangeError::timeout) why = "it does not answer";
-  if (error == core::ExchangeError::reset) why = "it ended the connection before it answered";
+void QueryClient::on_failed(ExchangeId id, gossip::ExchangeError error) {
+  std::string why = "it cannot be reached: " + std::string(gossip::to_text(error));
+  if (error == gossip::ExchangeError::timeout) why = "it does not answer";
+  if (error == gossip::ExchangeError::reset) why = "it ended the connection before it answered";
   end_stream(id, AnswerState::silent, std::move(why));
 }
 
@@ -234,7 +234,7 @@ void QueryClient::end_stream(ExchangeId id, AnswerState state, std::string text)
   if (stream.is_local) {
     server_.close(call_of(id));
   } else {
-    context_.effects->add(core::EndExchange{id});
+    context_.effects->add(gossip::EndExchange{id});
   }
   --queries_.at(stream.query).streams;
   report(stream.query, {.member = stream.target.name, .state = state, .text = std::move(text)});

@@ -17,9 +17,9 @@ namespace rollcall::member {
 /// Errors: invalid_option, with the field.
 std::expected<void, Error> check_query(const Query& query);
 
-/// Whether the exchange is of a query. Its core::StartExchange has no frame then, because that
+/// Whether the exchange is of a query. Its gossip::StartExchange has no frame then, because that
 /// signs the stream's handshake: LocalMember::question() makes it.
-constexpr bool is_query(core::ExchangeId id) {
+constexpr bool is_query(gossip::ExchangeId id) {
   return (static_cast<std::uint64_t>(id) >> 63U) != 0;
 }
 
@@ -44,9 +44,9 @@ class QueryClient final : public Extension {
         server_(server) {}
 
   /// Empty if the exchange has ended.
-  [[nodiscard]] ByteVector question(core::ExchangeId id, Bytes handshake, Instant now) const;
-  void on_reply(core::ExchangeId id, Bytes frame, Bytes handshake);
-  void on_failed(core::ExchangeId id, core::ExchangeError error);
+  [[nodiscard]] ByteVector question(gossip::ExchangeId id, Bytes handshake, Instant now) const;
+  void on_reply(gossip::ExchangeId id, Bytes frame, Bytes handshake);
+  void on_failed(gossip::ExchangeId id, gossip::ExchangeError error);
 
   bool on_command(CommandId id, const Command& command) override;
   void on_gone(const LifeId& life) override;
@@ -80,9 +80,9 @@ class QueryClient final : public Extension {
   [[nodiscard]] std::expected<std::deque<Target>, Error> targets_of(const Query& query) const;
   void ask_waiting();
   void ask(CommandId query, Running& running);
-  void on_answer(core::ExchangeId id, wire::AnswerState state, std::string text);
-  void fetch(core::ExchangeId id);
-  void end_stream(core::ExchangeId id, AnswerState state, std::string text);
+  void on_answer(gossip::ExchangeId id, wire::AnswerState state, std::string text);
+  void fetch(gossip::ExchangeId id);
+  void end_stream(gossip::ExchangeId id, AnswerState state, std::string text);
   template <class Which>
   void end_streams(Which which, const std::string& why);
   void end_query(CommandId query, const std::string& why);
@@ -91,7 +91,7 @@ class QueryClient final : public Extension {
   const seal::StreamIdentity& identity_;
   QueryServer& server_;
   std::map<CommandId, Running> queries_;
-  std::map<core::ExchangeId, Stream> streams_;
+  std::map<gossip::ExchangeId, Stream> streams_;
   consensus::Alarms<CommandId> timeouts_;
   std::uint64_t next_stream_ = std::uint64_t{1} << 63U;
 };

@@ -8,7 +8,7 @@
 
 namespace rollcall::member {
 
-using core::StreamId;
+using gossip::StreamId;
 using seal::StreamIdentity;
 
 /// Only members are answered, as with streams of the agreement.
@@ -103,9 +103,9 @@ void QueryServer::reply(StreamId id, wire::AnswerState state, std::string text) 
   const LocalReply local = call.local;
   if (!local) {
     context_.effects->add(
-        core::Reply{.id = id,
-                    .frame = context_.frame(wire::Answer{state, text, call.proof}),
-                    .then = is_last ? core::AfterReply::close : core::AfterReply::keep_open});
+        gossip::Reply{.id = id,
+                      .frame = context_.frame(wire::Answer{state, text, call.proof}),
+                      .then = is_last ? gossip::AfterReply::close : gossip::AfterReply::keep_open});
   }
   if (is_last) close(id);
   if (local) local(state, std::move(text));
@@ -113,7 +113,7 @@ void QueryServer::reply(StreamId id, wire::AnswerState state, std::string text) 
 
 void QueryServer::refuse(StreamId id, const wire::StreamMessage& why) {
   close(id);
-  context_.effects->add(core::Reply{id, context_.frame(why), core::AfterReply::close});
+  context_.effects->add(gossip::Reply{id, context_.frame(why), gossip::AfterReply::close});
 }
 
 bool QueryServer::close(StreamId id) {

@@ -36,14 +36,14 @@ class QueryServer final : public Extension {
         identity_(identity) {}
 
   /// A frame for which wire::is_question() holds.
-  void on_request(core::StreamId id, Bytes frame, Bytes handshake);
+  void on_request(gossip::StreamId id, Bytes frame, Bytes handshake);
 
   using LocalReply = std::function<void(wire::AnswerState, std::string)>;
   /// A query of this member itself, under an id that no stream has. Replies come in later inputs.
-  void call_locally(core::StreamId id, ReceivedQuery query, LocalReply reply);
-  void fetch(core::StreamId id);
+  void call_locally(gossip::StreamId id, ReceivedQuery query, LocalReply reply);
+  void fetch(gossip::StreamId id);
   /// False: no query came on that stream.
-  bool close(core::StreamId id);
+  bool close(gossip::StreamId id);
 
   bool on_command(CommandId id, const Command& command) override;
   void on_deadline() override;
@@ -60,15 +60,15 @@ class QueryServer final : public Extension {
     bool is_making_part = false;  // MakePart is not answered yet
   };
 
-  void on_question(core::StreamId id, const wire::Question& question, std::string proof);
-  void open(core::StreamId id, ReceivedQuery query, Call call);
-  void reply_with_result(core::StreamId id);
-  void reply(core::StreamId id, wire::AnswerState state, std::string text = {});
-  void refuse(core::StreamId id, const wire::StreamMessage& why);
+  void on_question(gossip::StreamId id, const wire::Question& question, std::string proof);
+  void open(gossip::StreamId id, ReceivedQuery query, Call call);
+  void reply_with_result(gossip::StreamId id);
+  void reply(gossip::StreamId id, wire::AnswerState state, std::string text = {});
+  void refuse(gossip::StreamId id, const wire::StreamMessage& why);
 
   const seal::StreamIdentity& identity_;
-  std::map<core::StreamId, Call> calls_;
-  consensus::Alarms<core::StreamId> keepalives_;
+  std::map<gossip::StreamId, Call> calls_;
+  consensus::Alarms<gossip::StreamId> keepalives_;
 };
 
 }  // namespace rollcall::member

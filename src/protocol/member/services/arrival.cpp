@@ -15,7 +15,7 @@ namespace {
 constexpr Duration arrival_look_interval = std::chrono::milliseconds(500);
 /// Where nothing shows whether more is to come.
 constexpr Duration listen_time = std::chrono::seconds(1);
-/// While seeds are absent: time for two rounds of the search for them (core::SeedWatch).
+/// While seeds are absent: time for two rounds of the search for them (gossip::SeedWatch).
 constexpr Duration seed_search_time = std::chrono::milliseconds(2500);
 /// For saved peers that nobody else knows, and that do not answer.
 constexpr Duration silent_peer_time = std::chrono::seconds(3);
@@ -25,15 +25,15 @@ constexpr Duration quiet_wait_max = std::chrono::seconds(4);
 }  // namespace
 
 bool Arrival::on_command(CommandId, const Command& command) {
-  if (const auto* const for_node = std::get_if<core::Command>(&command)) {
-    if (std::holds_alternative<core::CancelJoinCommand>(*for_node)) has_given_up_ = true;
-    if (std::holds_alternative<core::JoinCommand>(*for_node)) has_given_up_ = false;
+  if (const auto* const for_node = std::get_if<gossip::Command>(&command)) {
+    if (std::holds_alternative<gossip::CancelJoinCommand>(*for_node)) has_given_up_ = true;
+    if (std::holds_alternative<gossip::JoinCommand>(*for_node)) has_given_up_ = false;
   }
   return false;
 }
 
-void Arrival::after_input(std::span<const core::Slot>) {
-  const core::Node& node = context_.node();
+void Arrival::after_input(std::span<const gossip::Slot>) {
+  const gossip::Node& node = context_.node();
   const Phase phase = node.phase();
   const bool is_inside = phase == Phase::joined || (phase == Phase::alone && !node.is_shut_out());
   const bool has_company = is_inside && context_.members().live_count() > 1;
@@ -66,10 +66,10 @@ void Arrival::after_input(std::span<const core::Slot>) {
 
 void Arrival::warn_of_wait() {
   std::vector<std::string> names;
-  for (const core::Slot slot : context_.members().slots()) {
+  for (const gossip::Slot slot : context_.members().slots()) {
     if (has_heard(slot)) continue;
-    const core::Record& record = context_.members().at(slot);
-    names.push_back(record.name + (core::is_live(record.state) ? "" : " (restarting)"));
+    const gossip::Record& record = context_.members().at(slot);
+    names.push_back(record.name + (gossip::is_live(record.state) ? "" : " (restarting)"));
   }
   has_warned_ = !names.empty();
   if (has_warned_) context_.warn("lookups wait for the services of " + first_few(names));
@@ -78,7 +78,7 @@ void Arrival::warn_of_wait() {
 bool Arrival::is_meant_to_be_alone() const {
   // It had nobody to join, or has seen all others go.
   if (has_given_up_ || context_.node().phase() == Phase::joined) return true;
-  const core::JoinTrouble& trouble = context_.node().join_trouble();
+  const gossip::JoinTrouble& trouble = context_.node().join_trouble();
   if (origin_.remembers_peers || trouble.were_most_silent) return false;
   const auto is_on_lan = [](const JoinAttempt& one) { return one.stage == JoinStage::lan; };
   return origin_.may_be_first || trouble.is_own_seed ||
@@ -87,7 +87,7 @@ bool Arrival::is_meant_to_be_alone() const {
 
 bool Arrival::may_miss_a_seed() const {
   if (origin_.seeds.size() < 2) return false;
-  const core::MemberTable& members = context_.members();
+  const gossip::MemberTable& members = context_.members();
   if (!origin_.remembers_peers || members.live_count() < origin_.seeds.size()) return true;
   return std::ranges::any_of(origin_.seeds, [&](const HostPort& seed) {
     const auto address = parse_address(to_text(seed));
@@ -96,7 +96,7 @@ bool Arrival::may_miss_a_seed() const {
 }
 
 bool Arrival::has_heard_all() {
-  const core::Node& node = context_.node();
+  const gossip::Node& node = context_.node();
   const Duration waited = context_.now - joined_at_;
   if (!node.has_synced() || (node.is_trying_to_join() && waited < silent_peer_time)) return false;
   // Those that answered first may be newcomers too.
@@ -107,16 +107,16 @@ bool Arrival::has_heard_all() {
   if (waited < seed_search_time && (misses_most || lacks_one)) return false;
   if (context_.members().is_used(awaited_) && !has_heard(awaited_)) return false;
   return std::ranges::all_of(context_.members().slots(),
-                             [this](core::Slot slot) { return has_heard(awaited_ = slot); });
+                             [this](gossip::Slot slot) { return has_heard(awaited_ = slot); });
 }
 
-bool Arrival::has_heard(core::Slot slot) const {
-  const core::MemberTable& members = context_.members();
-  const core::Record& record = members.at(slot);
-  const auto topic = static_cast<std::uint8_t>(core::Topic::services);
+bool Arrival::has_heard(gossip::Slot slot) const {
+  const gossip::MemberTable& members = context_.members();
+  const gossip::Record& record = members.at(slot);
+  const auto topic = static_cast<std::uint8_t>(gossip::Topic::services);
   if (members.legacy(slot) != nullptr) return true;
   const Duration waited = context_.now - joined_at_;
-  if (core::is_live(record.state)) {
+  if (gossip::is_live(record.state)) {
     // Older versions do not say whether they have services or more tags.
     if (record.protocol < wire::protocol_with_links && waited < listen_time) return false;
     if (members.awaits_tags(slot)) return false;  // lookups filter by them
@@ -124,7 +124,7 @@ bool Arrival::has_heard(core::Slot slot) const {
            !wire::find_tag(record.tags, services_tag);
   }
   // It restarts at the same time, and the others still offer its services.
-  const auto until = wire::find_tag(record.tags, core::restart_tag);
+  const auto until = wire::find_tag(record.tags, gossip::restart_tag);
   return !until || waited >= restart_time_max ||
          context_.deadline_in(*until, restart_time_max) <= context_.now;
 }

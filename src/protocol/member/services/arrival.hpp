@@ -29,7 +29,7 @@ class Arrival final : public Extension {
   Arrival(Context& context, Origin origin) : Extension(context), origin_(std::move(origin)) {}
 
   bool on_command(CommandId id, const Command& command) override;
-  void after_input(std::span<const core::Slot> changed) override;
+  void after_input(std::span<const gossip::Slot> changed) override;
   [[nodiscard]] Instant next_deadline() const override { return next_look_; }
 
   [[nodiscard]] bool is_over() const { return is_over_; }
@@ -39,14 +39,14 @@ class Arrival final : public Extension {
   [[nodiscard]] bool is_meant_to_be_alone() const;
   [[nodiscard]] bool may_miss_a_seed() const;
   [[nodiscard]] bool has_heard_all();
-  [[nodiscard]] bool has_heard(core::Slot slot) const;
+  [[nodiscard]] bool has_heard(gossip::Slot slot) const;
 
   Origin origin_;
   bool is_over_ = false;
   bool has_given_up_ = false;
   bool has_warned_ = false;
   Instant joined_at_ = never;
-  core::Slot awaited_{};  // looked at first, which saves most walks over all members
+  gossip::Slot awaited_{};  // looked at first, which saves most walks over all members
   Instant next_look_ = never;
 };
 

@@ -31,7 +31,7 @@ void LocalServices::start() {
   waiting_drains_.load(services_);
   const std::string whole(whole_member_id);
   services_.try_emplace(whole, Service{.id = whole, .name = "member"}, false);
-  const auto until = find("")->service.annotations.extract(std::string(core::restart_tag));
+  const auto until = find("")->service.annotations.extract(std::string(gossip::restart_tag));
   const bool was_planned =
       until && context_.deadline_in(until.mapped(), restart_time_max) > context_.now;
   if (until) store_.put(*find(""));
@@ -123,22 +123,22 @@ std::optional<OwnService> LocalServices::member_with(const std::vector<NamedChec
 
 void LocalServices::plan_restart() {
   if (services_.size() == 1 || context_.node().phase() == Phase::left) return;
-  context_.set_system_tag(core::restart_tag,
+  context_.set_system_tag(gossip::restart_tag,
                           context_.deadline_text(context_.now + restart_time_max));
 }
 
 /// The same process joins again.
 void LocalServices::cancel_restart() {
   Tags tags = context_.node().config().tags;
-  if (context_.node().phase() != Phase::left || tags.erase(std::string(core::restart_tag)) == 0) {
+  if (context_.node().phase() != Phase::left || tags.erase(std::string(gossip::restart_tag)) == 0) {
     return;
   }
-  context_.give_node(core::SetTagsCommand{std::move(tags)});
+  context_.give_node(gossip::SetTagsCommand{std::move(tags)});
 }
 
 void LocalServices::stop() {
   const Tags& tags = context_.node().config().tags;
-  if (const auto until = tags.find(core::restart_tag); until != tags.end()) {
+  if (const auto until = tags.find(gossip::restart_tag); until != tags.end()) {
     find("")->service.annotations.insert(*until);
     store_.put(*find(""));
   }
@@ -248,7 +248,7 @@ void LocalServices::stop_check(const CheckKey& key) {
 }
 
 /// A check without a target of its own goes to the member's address, which may change.
-void LocalServices::after_input(std::span<const core::Slot>) {
+void LocalServices::after_input(std::span<const gossip::Slot>) {
   const Address& address = context_.node().config().advertise;
   if (std::exchange(checked_at_, address) == address) return;
   for (const auto& [id, own] : services_) {

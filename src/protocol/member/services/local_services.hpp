@@ -46,7 +46,7 @@ class LocalServices final : public Extension {
   bool on_command(CommandId id, const Command& command) override;
   void on_stored(const Persist& value, const WriteResult& result) override;
   void on_deadline() override;
-  void after_input(std::span<const core::Slot>) override;
+  void after_input(std::span<const gossip::Slot>) override;
   [[nodiscard]] Instant next_deadline() const override {
     return std::min({ttls_.next(), removals_.next_deadline(), holds_.next_deadline(),
                      waiting_drains_.next_deadline()});

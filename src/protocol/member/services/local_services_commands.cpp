@@ -44,7 +44,7 @@ bool LocalServices::on_command(CommandId id, const Command& command) {
   } else if (std::holds_alternative<PlanRestart>(command)) {
     plan_restart();
   } else {
-    if (std::get_if<core::JoinCommand>(std::get_if<core::Command>(&command)) != nullptr) {
+    if (std::get_if<gossip::JoinCommand>(std::get_if<gossip::Command>(&command)) != nullptr) {
       cancel_restart();
     }
     return false;

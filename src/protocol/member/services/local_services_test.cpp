@@ -151,8 +151,8 @@ TEST_F(LocalMemberTest, NotesNeverCrowdOutServices) {
          "done") {
     ++count;
   }
-  const core::MemberTable& members = member_->node().members();
-  const core::Slot self = *members.find("a"_host);
+  const gossip::MemberTable& members = member_->node().members();
+  const gossip::Slot self = *members.find("a"_host);
   EXPECT_GT(count, 500U);
   EXPECT_EQ(services_of(members, self).size(), count);
   EXPECT_LT(members.facts().bytes_of(self), 80'000U);

@@ -6,9 +6,9 @@
 
 namespace rollcall::member {
 
-void LongSuspects::after_input(std::span<const core::Slot> changed) {
-  const core::MemberTable& members = context_.members();
-  for (const core::Slot slot : changed) {
+void LongSuspects::after_input(std::span<const gossip::Slot> changed) {
+  const gossip::MemberTable& members = context_.members();
+  for (const gossip::Slot slot : changed) {
     const bool is_suspect = members.is_used(slot) && members.at(slot).state == LifeState::suspect;
     const Duration allowed = std::max(patience, 2 * context_.node().config().suspicion_time);
     const Instant due = is_suspect ? members.at(slot).since + allowed : never;
@@ -27,10 +27,10 @@ void LongSuspects::after_input(std::span<const core::Slot> changed) {
       next_due_ = std::min(next_due_, due);
     }
   }
-  for (const core::Slot slot : added_) due_.erase(slot);
+  for (const gossip::Slot slot : added_) due_.erase(slot);
 }
 
-void LongSuspects::add(core::Slot slot) {
+void LongSuspects::add(gossip::Slot slot) {
   overdue_.insert(slot);
   added_.push_back(slot);
   context_.announce_update(slot);

@@ -20,20 +20,20 @@ class LongSuspects final : public Extension {
 
   using Extension::Extension;
 
-  void after_input(std::span<const core::Slot> changed) override;
+  void after_input(std::span<const gossip::Slot> changed) override;
   [[nodiscard]] Instant next_deadline() const override { return next_due_; }
 
-  [[nodiscard]] const std::set<core::Slot>& all() const { return overdue_; }
+  [[nodiscard]] const std::set<gossip::Slot>& all() const { return overdue_; }
   /// Those that were added since the last call. Their records have not changed.
-  [[nodiscard]] std::vector<core::Slot> take_added() { return std::exchange(added_, {}); }
+  [[nodiscard]] std::vector<gossip::Slot> take_added() { return std::exchange(added_, {}); }
 
  private:
-  void add(core::Slot slot);
+  void add(gossip::Slot slot);
 
-  std::map<core::Slot, Instant> due_;  // the other suspects
-  Instant next_due_ = never;           // no later than any of these
-  std::set<core::Slot> overdue_;
-  std::vector<core::Slot> added_;
+  std::map<gossip::Slot, Instant> due_;  // the other suspects
+  Instant next_due_ = never;             // no later than any of these
+  std::set<gossip::Slot> overdue_;
+  std::vector<gossip::Slot> added_;
 };
 
 }  // namespace rollcall::member

@@ -7,9 +7,9 @@
 
 namespace rollcall::member {
 
-void RestartHolds::after_input(std::span<const core::Slot> changed) {
-  const core::MemberTable& members = context_.members();
-  for (const core::Slot slot : changed) {
+void RestartHolds::after_input(std::span<const gossip::Slot> changed) {
+  const gossip::MemberTable& members = context_.members();
+  for (const gossip::Slot slot : changed) {
     const auto* const legacy = members.legacy(slot);
     if (legacy == nullptr || members.at(slot).name == context_.node().config().name) {
       if (seen_.erase(slot) > 0) end(slot);
@@ -20,8 +20,8 @@ void RestartHolds::after_input(std::span<const core::Slot> changed) {
       ends_.set(slot, context_.now + restart_time_max);
     }
     // It is back, and has no services any more.
-    const core::Record& record = members.at(slot);
-    if (core::is_live(record.state) && !wire::find_tag(record.tags, services_tag)) end(slot);
+    const gossip::Record& record = members.at(slot);
+    if (gossip::is_live(record.state) && !wire::find_tag(record.tags, services_tag)) end(slot);
   }
   while (const auto slot = ends_.take_due(context_.now)) {
     end(*slot);
@@ -33,7 +33,7 @@ void RestartHolds::after_input(std::span<const core::Slot> changed) {
   }
 }
 
-void RestartHolds::end(core::Slot slot) {
+void RestartHolds::end(gossip::Slot slot) {
   held_.erase(slot);
   ends_.remove(slot);
 }

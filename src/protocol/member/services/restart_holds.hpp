@@ -20,20 +20,20 @@ class RestartHolds final : public Extension {
  public:
   using Extension::Extension;
 
-  void after_input(std::span<const core::Slot> changed) override;
+  void after_input(std::span<const gossip::Slot> changed) override;
   [[nodiscard]] Instant next_deadline() const override { return ends_.next(); }
 
-  [[nodiscard]] const std::set<core::Slot>& all() const { return held_; }
+  [[nodiscard]] const std::set<gossip::Slot>& all() const { return held_; }
   /// Those whose time has run out since the last call. Their records have not changed.
-  [[nodiscard]] std::vector<core::Slot> take_expired() { return std::exchange(expired_, {}); }
+  [[nodiscard]] std::vector<gossip::Slot> take_expired() { return std::exchange(expired_, {}); }
 
  private:
-  void end(core::Slot slot);
+  void end(gossip::Slot slot);
 
-  std::map<core::Slot, LifeId> seen_;  // a legacy is held once
-  std::set<core::Slot> held_;
-  consensus::Alarms<core::Slot> ends_;
-  std::vector<core::Slot> expired_;
+  std::map<gossip::Slot, LifeId> seen_;  // a legacy is held once
+  std::set<gossip::Slot> held_;
+  consensus::Alarms<gossip::Slot> ends_;
+  std::vector<gossip::Slot> expired_;
 };
 
 }  // namespace rollcall::member

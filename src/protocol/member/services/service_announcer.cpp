@@ -44,7 +44,8 @@ void ServiceAnnouncer::flush() {
   if (!context_.node().config().tags.contains(services_tag)) {
     context_.set_system_tag(services_tag, "");
   }
-  context_.give_node(core::ChangeFactsCommand{core::Topic::services, std::exchange(changes_, {})});
+  context_.give_node(
+      gossip::ChangeFactsCommand{gossip::Topic::services, std::exchange(changes_, {})});
 }
 
 }  // namespace rollcall::member

@@ -31,7 +31,7 @@ class ServiceAnnouncer {
 
   Context& context_;
   Services services_;
-  core::FactChanges changes_;
+  gossip::FactChanges changes_;
   std::map<std::string, std::size_t> sizes_;
   std::set<std::string> detailed_;  // those that could still be told in brief
   std::size_t bytes_ = 0;

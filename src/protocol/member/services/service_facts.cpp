@@ -247,10 +247,10 @@ Error too_many_checks() {
                                       " for each service, and as many for the member");
 }
 
-std::vector<Service> services_of(const core::MemberTable& members, core::Slot slot) {
+std::vector<Service> services_of(const gossip::MemberTable& members, gossip::Slot slot) {
   std::vector<Service> services;
-  const auto topic = static_cast<std::uint8_t>(core::Topic::services);
-  const core::FactList* const list = members.facts().find(slot, topic);
+  const auto topic = static_cast<std::uint8_t>(gossip::Topic::services);
+  const gossip::FactList* const list = members.facts().find(slot, topic);
   if (list == nullptr) return services;
   for (const auto& [id, encoded] : list->map()) {
     if (id == whole_member_id) continue;

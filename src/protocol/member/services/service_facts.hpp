@@ -17,7 +17,7 @@
 #include "rollcall/error.hpp"
 #include "rollcall/service.hpp"
 
-/// Services as members tell them to one another: a fact each, under core::Topic::services.
+/// Services as members tell them to one another: a fact each, under gossip::Topic::services.
 ///
 /// Source: PROTOCOL.md, "Facts".
 namespace rollcall::member {
@@ -58,6 +58,6 @@ std::string encode_service(const Service& service, Reader reader = Reader::other
 std::optional<Service> decode_service(std::string_view id, std::string_view encoded);
 
 /// What that member offers, by id.
-std::vector<Service> services_of(const core::MemberTable& members, core::Slot slot);
+std::vector<Service> services_of(const gossip::MemberTable& members, gossip::Slot slot);
 
 }  // namespace rollcall::member
