@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-namespace rollcall::runtime {
+namespace rollcall::schema {
 namespace {
 
 constexpr std::string_view tcp_scheme = "tcp";
@@ -43,4 +43,4 @@ std::optional<GroupCheck> parse_check_word(std::string_view word) {
                     .target = is_usual ? "" : std::string(word) + std::string(scheme_end)};
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::schema

@@ -9,7 +9,7 @@
 #include "rollcall/health_check.hpp"
 
 /// The URL schemes of health checks.
-namespace rollcall::runtime {
+namespace rollcall::schema {
 
 inline constexpr std::string_view scheme_end = "://";
 
@@ -39,4 +39,4 @@ inline constexpr std::string_view check_word_rule =
     "tcp://HOST:PORT, http://HOST:PORT/PATH, https://…, grpc://HOST:PORT/SERVICE, grpcs://…, or "
     "tcp, http, https, grpc or grpcs alone, for its own address";
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::schema

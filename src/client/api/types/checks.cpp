@@ -12,11 +12,11 @@ namespace rollcall::api {
 namespace {
 
 void read_check_word(const Reader& in, GroupCheck& check, const Field& field) {
-  if (auto word = runtime::parse_check_word(in.text().value_or(""))) {
+  if (auto word = schema::parse_check_word(in.text().value_or(""))) {
     check = *std::move(word);
     return;
   }
-  std::string allowed(runtime::check_word_rule);
+  std::string allowed(schema::check_word_rule);
   if (!in.text()) allowed += R"(; or an object, as {"type":"tcp","target":"10.0.0.1:80"})";
   in.refuse(field, allowed);
 }

@@ -272,14 +272,15 @@ TEST(ClientTargetTest, ReadsWhereAndHow) {
           .host_port = {"::1", 81}, .type = CheckType::http, .host = "[::1]:81", .path = "/?x"}));
   EXPECT_EQ(url("https://web/up"), (ClientTarget{.host_port = {"web", 443},
                                                  .type = CheckType::http,
-                                                 .tls = ClientTls::verified,
+                                                 .tls = schema::ClientTls::verified,
                                                  .host = "web",
                                                  .path = "/up"}));
-  EXPECT_EQ(url("grpcs+insecure://web:1/my.Service"), (ClientTarget{.host_port = {"web", 1},
-                                                                    .type = CheckType::grpc,
-                                                                    .tls = ClientTls::unverified,
-                                                                    .host = "web:1",
-                                                                    .path = "my.Service"}));
+  EXPECT_EQ(url("grpcs+insecure://web:1/my.Service"),
+            (ClientTarget{.host_port = {"web", 1},
+                          .type = CheckType::grpc,
+                          .tls = schema::ClientTls::unverified,
+                          .host = "web:1",
+                          .path = "my.Service"}));
   for (const char* wrong : {"", "web:80", "ftp://web/", "http://", "grpc://web/", "http://web:0/",
                             "http://0.0.0.0/", "http://web/a b", "http://web/\r\nX: y"}) {
     EXPECT_FALSE(url(wrong)) << wrong;
@@ -294,15 +295,15 @@ TEST(ClientTargetTest, ReadsACheckInOneWord) {
     return GroupCheck{.type = type, .target = target};
   };
 
-  EXPECT_EQ(parse_check_word("tcp"), check(CheckType::tcp, ""));
-  EXPECT_EQ(parse_check_word("tcp://web:80"), check(CheckType::tcp, "web:80"));
-  EXPECT_EQ(parse_check_word("http"), check(CheckType::http, ""));
-  EXPECT_EQ(parse_check_word("https"), check(CheckType::http, "https://"));
-  EXPECT_EQ(parse_check_word("https://web/up"), check(CheckType::http, "https://web/up"));
-  EXPECT_EQ(parse_check_word("grpc"), check(CheckType::grpc, ""));
-  EXPECT_EQ(parse_check_word("grpcs://web:1"), check(CheckType::grpc, "grpcs://web:1"));
+  EXPECT_EQ(schema::parse_check_word("tcp"), check(CheckType::tcp, ""));
+  EXPECT_EQ(schema::parse_check_word("tcp://web:80"), check(CheckType::tcp, "web:80"));
+  EXPECT_EQ(schema::parse_check_word("http"), check(CheckType::http, ""));
+  EXPECT_EQ(schema::parse_check_word("https"), check(CheckType::http, "https://"));
+  EXPECT_EQ(schema::parse_check_word("https://web/up"), check(CheckType::http, "https://web/up"));
+  EXPECT_EQ(schema::parse_check_word("grpc"), check(CheckType::grpc, ""));
+  EXPECT_EQ(schema::parse_check_word("grpcs://web:1"), check(CheckType::grpc, "grpcs://web:1"));
   for (const char* wrong : {"", "web:80", "udp://web:80", "command", "://"}) {
-    EXPECT_FALSE(parse_check_word(wrong)) << wrong;
+    EXPECT_FALSE(schema::parse_check_word(wrong)) << wrong;
   }
 }
 

@@ -45,8 +45,9 @@ const std::expected<std::shared_ptr<TlsContext>, TlsProblem>& shared_tls() {
 }
 
 TlsTerms terms_for(const ClientTarget& target) {
-  return {.certificate = target.tls == ClientTls::verified ? TlsTerms::Certificate::verified
-                                                           : TlsTerms::Certificate::unverified,
+  return {.certificate = target.tls == schema::ClientTls::verified
+                             ? TlsTerms::Certificate::verified
+                             : TlsTerms::Certificate::unverified,
           .protocol = target.type == CheckType::grpc ? "h2" : ""};
 }
 
@@ -118,7 +119,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
     if (target_.type == CheckType::http) {
       page_.emplace(HttpLimits{.head_bytes_max = answer_bytes_max});
     }
-    if (target_.tls == ClientTls::none) {
+    if (target_.tls == schema::ClientTls::none) {
       stream_ = make_plain_stream(socket_);
       return ask();
     }

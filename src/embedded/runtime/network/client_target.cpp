@@ -25,9 +25,10 @@ bool is_path(std::string_view path) {
 }
 
 std::optional<ClientTarget> parse_url(std::string_view url) {
-  const Scheme* const scheme = find_scheme(url.substr(0, url.find(scheme_end)));
-  if (scheme == nullptr || !url.contains(scheme_end)) return std::nullopt;
-  url.remove_prefix(host_begin(url));
+  const schema::Scheme* const scheme =
+      schema::find_scheme(url.substr(0, url.find(schema::scheme_end)));
+  if (scheme == nullptr || !url.contains(schema::scheme_end)) return std::nullopt;
+  url.remove_prefix(schema::host_begin(url));
   const std::size_t slash = std::min(url.find_first_of("/?"), url.size());
   const std::string_view authority = url.substr(0, slash);
   std::string path(url.substr(slash));
@@ -60,22 +61,24 @@ std::optional<ClientTarget> parse_target(const registry::Check& check) {
 }
 
 CheckType type_of_target(std::string_view target) {
-  if (!target.contains(scheme_end)) return CheckType::tcp;
-  const Scheme* const scheme = find_scheme(target.substr(0, target.find(scheme_end)));
+  if (!target.contains(schema::scheme_end)) return CheckType::tcp;
+  const schema::Scheme* const scheme =
+      schema::find_scheme(target.substr(0, target.find(schema::scheme_end)));
   return scheme == nullptr ? CheckType::none : scheme->type;
 }
 
 bool names_host(std::string_view target) {
-  const std::size_t begin = host_begin(target);
+  const std::size_t begin = schema::host_begin(target);
   return begin < target.size() && target[begin] != '/';
 }
 
 std::string with_host(std::string target, const std::string& address) {
   if (names_host(target)) return target;
   // The address may be a URL itself.
-  const std::size_t begin = host_begin(address);
+  const std::size_t begin = schema::host_begin(address);
   if (begin > 0 && target == "http:///") return address;
-  return target.insert(host_begin(target), address.substr(begin, address.find('/', begin) - begin));
+  return target.insert(schema::host_begin(target),
+                       address.substr(begin, address.find('/', begin) - begin));
 }
 
 }  // namespace rollcall::runtime

@@ -18,7 +18,7 @@ namespace rollcall::runtime {
 struct ClientTarget {
   HostPort host_port;
   CheckType type = CheckType::tcp;  // or http, grpc
-  ClientTls tls = ClientTls::none;
+  schema::ClientTls tls = schema::ClientTls::none;
   /// Behind the scheme of a URL: the host as it is written there, with its port.
   std::string host = {};
   /// For http the path with its query, for grpc the name of the service, which may be empty.

@@ -70,7 +70,7 @@ class GrpcQuestion final : public ClientQuestion {
     begin_session();
     const std::array<nghttp2_nv, 7> headers = {
         header(":method", "POST"),
-        header(":scheme", target.tls == ClientTls::none ? "http" : "https"),
+        header(":scheme", target.tls == schema::ClientTls::none ? "http" : "https"),
         header(":path", "/grpc.health.v1.Health/Check"),
         header(":authority", target.host),
         header("te", "trailers"),
