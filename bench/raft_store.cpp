@@ -150,7 +150,7 @@ class Run {
   std::vector<double> waits_;
   Clock::time_point end_;
   std::atomic<bool> is_over_ = false;
-  Worker disk_{"disk", 16, Worker::AtEnd::finish};
+  io::Worker disk_{"disk", 16, io::Worker::AtEnd::finish};
   std::shared_ptr<RaftWriter> writer_;
 };
 

@@ -193,7 +193,7 @@ class Generator {
     const timeval timeout{.tv_sec = 0, .tv_usec = 20'000};
     ::setsockopt(sockets_.udp.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
     ROLLCALL_CHECK(::fcntl(sockets_.udp.get(), F_SETFL, 0) == 0);
-    const runtime::RawAddress to = runtime::to_raw(server.address(), runtime::Family::v4);
+    const io::RawAddress to = io::to_raw(server.address(), io::Family::v4);
     ROLLCALL_CHECK(::connect(sockets_.udp.get(), to.data(), to.size) == 0);
     wire::DatagramWriter writer(
         {.cluster = wire::cluster_hash("default"), .sender = {7, 7}, .health = 0});

@@ -60,8 +60,8 @@ struct AgentLink::Parts {
           watches.move_to_current_agent();
         }) {}
 
-  runtime::EventLoop loop{"rollcall-client"};
-  runtime::CallbackPool pool{loop};
+  io::EventLoop loop{"rollcall-client"};
+  io::CallbackPool pool{loop};
   Agents agents;
   Watches watches{agents};
   Servings servings{agents, pool};
@@ -99,10 +99,10 @@ AgentLink::Result<std::shared_ptr<AgentLink>> AgentLink::open(const ClientOption
     }
     return std::unexpected(invalid_option("token", token.error().message));
   }
-  return runtime::or_error([&]() -> Result<std::shared_ptr<AgentLink>> {
+  return io::or_error([&]() -> Result<std::shared_ptr<AgentLink>> {
     auto parts =
         std::make_unique<Parts>(Agents::Config{*servers, options.token, fallback_token, *token});
-    return runtime::owned_by_this_process(new AgentLink(std::move(parts), options.timeout));
+    return io::owned_by_this_process(new AgentLink(std::move(parts), options.timeout));
   });
 }
 
@@ -137,7 +137,7 @@ AgentLink::Result<Candidate> AgentLink::lead(const CandidateOptions& options,
 
 AgentLink::Result<Subscription> AgentLink::follow(Feed feed) {
   if (auto closed = why_closed()) return std::unexpected(*std::move(closed));
-  return runtime::or_error([&]() -> Result<Subscription> {
+  return io::or_error([&]() -> Result<Subscription> {
     return read_feed(std::move(feed),
                      {shared_from_this(), parts_->agents, parts_->watches, parts_->pool});
   });
@@ -145,7 +145,7 @@ AgentLink::Result<Subscription> AgentLink::follow(Feed feed) {
 
 AgentLink::Result<Serving> AgentLink::serve(api::ServedService wanted, AbsentAgent absent_agent) {
   if (auto closed = why_closed()) return std::unexpected(*std::move(closed));
-  return runtime::or_error([&] {
+  return io::or_error([&] {
     return parts_->servings.serve(std::move(wanted), absent_agent, shared_from_this(), closing(),
                                   timeout_);
   });
@@ -173,7 +173,7 @@ AgentLink::Result<std::string> AgentLink::Attempts::conclude(Result<std::string>
 AgentLink::Result<std::string> AgentLink::fetch_with_retries(const http::ClientRequest& request) {
   Result<std::string> body;
   Attempts attempts;
-  runtime::poll_until(closing(), timeout_, [&] {
+  io::poll_until(closing(), timeout_, [&] {
     body = fetch(request, timeout_ + answer_margin, attempts);
     return body || body.error().code != ErrorCode::unreachable || !has_answered_;
   });

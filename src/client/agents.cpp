@@ -73,10 +73,10 @@ Error error_of(unsigned status, const api::ErrorDetail& told) {
 
 // --- Agents --------------------------------------------------------------------------------------
 
-Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_working)
+Agents::Agents(io::EventLoop& loop, Config config, std::function<void()> on_working)
     : loop_(loop),
       config_(std::move(config)),
-      list_(std::make_shared<runtime::ServerList>(config_.servers.size())),
+      list_(std::make_shared<io::ServerList>(config_.servers.size())),
       on_working_(std::move(on_working)),
       latest_token_(config_.first_token),
       trim_alarm_(loop,
@@ -98,12 +98,12 @@ http::ServerAddress Agents::server(std::size_t agent) const {
 void Agents::on_failure(std::size_t agent, ErrorCode code) {
   if (!election::AgentChoice::is_fault_of_agent(code)) return;
   list_->on_failure(agent);
-  choice_.on_failure(agent, code, list_->next(agent), runtime::current_instant());
+  choice_.on_failure(agent, code, list_->next(agent), io::current_instant());
   plan_probes();
 }
 
 void Agents::on_stale() {
-  choice_.on_stale(runtime::current_instant());
+  choice_.on_stale(io::current_instant());
   plan_probes();
 }
 
@@ -118,13 +118,13 @@ void Agents::on_answer(std::size_t agent) {
 
 void Agents::plan_probes() {
   const Instant due = choice_.next_probe_at();
-  if (due != never) probe_alarm_.ring_within(due - runtime::current_instant());
+  if (due != never) probe_alarm_.ring_within(due - io::current_instant());
 }
 
 /// Any group will do: only an agent with a majority can say that there is none of this name.
 void Agents::send_probes() {
   using election::AgentChoice;
-  const auto probes = choice_.take_probes(count(), runtime::current_instant());
+  const auto probes = choice_.take_probes(count(), io::current_instant());
   plan_probes();
   const auto request =
       read_request("rollcall.probe", Consistency::linearizable, AgentChoice::probe_timeout);
@@ -132,7 +132,7 @@ void Agents::send_probes() {
     fetch(probe.agent, encode(api::get_group, request), request.timeout,
           [this, probe](const Reply& reply) {
             if (!reply && AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
-            choice_.on_probe_passed(probe, runtime::current_instant());
+            choice_.on_probe_passed(probe, io::current_instant());
             plan_probes();
             on_working_();
           });

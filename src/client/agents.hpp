@@ -33,7 +33,7 @@ Error error_of(unsigned status, const api::ErrorDetail& told);
 class Channel;
 
 /// A client's agents: which of them is in use, and a pool of connections for ordinary requests.
-/// Each address of a host name is an agent, numbered as in runtime::ServerList.
+/// Each address of a host name is an agent, numbered as in io::ServerList.
 ///
 /// Threads: the event loop's. No callback runs within the call that was given it.
 class Agents {
@@ -49,12 +49,12 @@ class Agents {
 
   /// `on_working`: current() has served a request. Watches move only then, so that they stay where
   /// they are while no agent has a majority. So do renewals that still wait at another agent.
-  Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_working);
+  Agents(io::EventLoop& loop, Config config, std::function<void()> on_working);
   ~Agents();
   Agents(const Agents&) = delete;
   Agents& operator=(const Agents&) = delete;
 
-  [[nodiscard]] runtime::EventLoop& loop() const { return loop_; }
+  [[nodiscard]] io::EventLoop& loop() const { return loop_; }
   /// All agents' numbers are below this. It grows as names are looked up. Any thread may ask.
   [[nodiscard]] std::size_t count() const { return list_->size(); }
   /// After this many failures, each agent has been tried. Any thread may ask.
@@ -76,16 +76,16 @@ class Agents {
   void plan_probes();
   void send_probes();
 
-  runtime::EventLoop& loop_;
+  io::EventLoop& loop_;
   Config config_;
-  std::shared_ptr<runtime::ServerList> list_;
+  std::shared_ptr<io::ServerList> list_;
   std::function<void()> on_working_;
   election::AgentChoice choice_;
   std::string latest_token_;
   std::list<Channel> idle_;
   std::list<Channel> busy_;
-  runtime::Alarm trim_alarm_;
-  runtime::Alarm probe_alarm_;
+  io::Alarm trim_alarm_;
+  io::Alarm probe_alarm_;
 };
 
 /// One kept connection to any of the agents. It adds the token, and reports failures to Agents.

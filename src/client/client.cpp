@@ -60,7 +60,7 @@ Client::Result<std::string> body_of(Client::Result<http::ClientResponse> respons
 template <class T, class Send, class MayRepeat>
 Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const Send& send,
                                              const MayRepeat& may_repeat) const {
-  runtime::ServerList& list = *routing_->list;
+  io::ServerList& list = *routing_->list;
   const bool is_for_first = is_for_first_agent(request);
   std::optional<http::ClientError> earlier;  // it says more than a connection that was not made
   std::size_t index = is_for_first ? 0 : routing_->start.load();

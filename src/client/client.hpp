@@ -107,9 +107,9 @@ class Client {
 
   /// What requests have found out about the servers. Clients of the same servers may share it.
   struct Routing {
-    explicit Routing(std::size_t entries) : list(std::make_shared<runtime::ServerList>(entries)) {}
+    explicit Routing(std::size_t entries) : list(std::make_shared<io::ServerList>(entries)) {}
 
-    std::shared_ptr<runtime::ServerList> list;
+    std::shared_ptr<io::ServerList> list;
     /// Where requests begin, so that only one of them waits for a silent server.
     std::atomic<std::size_t> start = 0;
   };

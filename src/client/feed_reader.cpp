@@ -86,7 +86,7 @@ class FeedReader : public Watches::Reader, public std::enable_shared_from_this<F
     const Backlog taken = std::exchange(backlog_, {});
     lock.unlock();
     for (const http::StreamEvent& event : taken.events) {
-      runtime::call_shielded(state.feed.on_event, event);
+      io::call_shielded(state.feed.on_event, event);
       if (stop_.stop_requested()) return;
     }
     if (state.feed.on_caught_up) state.feed.on_caught_up();
@@ -94,7 +94,7 @@ class FeedReader : public Watches::Reader, public std::enable_shared_from_this<F
 
   /// On a callback thread. Where a feed resumes can depend on the agent, so that must not change.
   void resume(std::size_t agent, FeedState& state) {
-    const auto watch = runtime::or_error([&] { return state.feed.resume(stop_); });
+    const auto watch = io::or_error([&] { return state.feed.resume(stop_); });
     agents_.loop().post([self = shared_from_this(), agent, watch] {
       const bool can_start = watch && agent == self->agents_.current();
       can_start ? self->watches_.start(self, *watch) : self->watches_.restart_later(self);
@@ -104,7 +104,7 @@ class FeedReader : public Watches::Reader, public std::enable_shared_from_this<F
 
   Agents& agents_;
   Watches& watches_;
-  std::shared_ptr<runtime::CallbackPool::Queue> queue_;
+  std::shared_ptr<io::CallbackPool::Queue> queue_;
   std::weak_ptr<FeedState> state_;
   std::optional<std::string> whole_type_;
   std::stop_token stop_;
@@ -130,7 +130,7 @@ class FeedSubscription {
     try {
       post(&Watches::remove);
     } catch (...) {
-      runtime::report_exception("a watch stays open at the agent");
+      io::report_exception("a watch stays open at the agent");
     }
   }
 
@@ -148,8 +148,7 @@ class FeedSubscription {
 }  // namespace
 
 Subscription read_feed(AgentLink::Feed feed, const FeedHost& host) {
-  return Subscription(
-      runtime::owned_by_this_process(new FeedSubscription({host, std::move(feed)})));
+  return Subscription(io::owned_by_this_process(new FeedSubscription({host, std::move(feed)})));
 }
 
 }  // namespace rollcall::client

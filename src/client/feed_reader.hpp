@@ -15,7 +15,7 @@ struct FeedHost {
   std::shared_ptr<AgentLink> link;
   Agents& agents;
   Watches& watches;
-  runtime::CallbackPool& pool;
+  io::CallbackPool& pool;
 };
 
 /// Runs a program's watch: takes its events from the event loop to a callback thread, all that have

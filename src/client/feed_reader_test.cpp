@@ -10,7 +10,7 @@
 namespace rollcall::client {
 namespace {
 
-using runtime::eventually;
+using io::eventually;
 
 /// Events of 16 KiB, up to number 200: three times what may wait for a callback.
 class LargeEvents final : public http::StreamSource {

@@ -26,7 +26,7 @@ struct EventCursor {
                         .type = EventType::protocol_warning,
                         .time = std::chrono::system_clock::now(),
                         .message = std::move(message)};
-    runtime::call_shielded(callback, api::to_json(api::to_api(warning)));
+    io::call_shielded(callback, api::to_json(api::to_api(warning)));
   }
 
   void on_status(const api::Status& status, LeaseClock::time_point asked_at) {
@@ -102,7 +102,7 @@ AgentLink::Feed state_feed(api::Watch watch, const char* whole_type,
                            std::function<void(const State&)> callback) {
   const auto copy = std::make_shared<std::optional<State>>();
   const auto reader =
-      std::make_shared<runtime::StateReader<State>>([copy] { return *copy; }, std::move(callback));
+      std::make_shared<io::StateReader<State>>([copy] { return *copy; }, std::move(callback));
   auto resume = [watch = std::move(watch), copy, reader](const std::stop_token&) mutable {
     copy->reset();  // the agent may follow another log by now
     if constexpr (std::same_as<State, Group>) watch.since = reader->seen().since();

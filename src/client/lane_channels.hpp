@@ -47,7 +47,7 @@ class LaneChannels {
   Agents& agents_;
   std::vector<Line> lines_;
   std::deque<std::function<void(Use)>> waiting_;
-  runtime::Alarm trim_alarm_;
+  io::Alarm trim_alarm_;
 };
 
 }  // namespace rollcall::client

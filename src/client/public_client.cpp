@@ -66,7 +66,7 @@ class Client::Impl {
     try {
       close();
     } catch (...) {
-      runtime::report_exception("a client was not closed in order");
+      io::report_exception("a client was not closed in order");
     }
     delete current_.load();
   }
@@ -120,7 +120,7 @@ class Client::Impl {
  private:
   struct ProcessLink {
     std::shared_ptr<AgentLink> link;
-    runtime::ForkMark fork;
+    io::ForkMark fork;
     std::mutex mutex;
   };
 
@@ -160,7 +160,7 @@ std::expected<void, Error> Client::bootstrap(std::chrono::nanoseconds timeout) {
   client::AgentLink& link = **own;
   // Only this call is repeated while the agent starts: a second founding would be refused.
   constexpr std::chrono::seconds start_time{5};
-  runtime::poll_until(link.closing(), std::min<Duration>(timeout, start_time), [&] {
+  io::poll_until(link.closing(), std::min<Duration>(timeout, start_time), [&] {
     const auto health = link.call_once(api::get_health, {});
     return health || health.error().code != ErrorCode::unreachable;
   });
@@ -175,7 +175,7 @@ std::expected<void, Error> Client::wait_until_ready(std::chrono::nanoseconds tim
   const auto each = std::chrono::ceil<milliseconds>(
       std::clamp<Duration>(timeout, milliseconds(100), impl_->timeout()));
   std::expected<void, Error> ready;
-  runtime::poll_until(link.closing(), timeout, [&] {
+  io::poll_until(link.closing(), timeout, [&] {
     ready = without_value(
         link.call_once(api::get_readiness, {.query = {{"for", "serving"}}, .timeout = each}));
     if (!ready && ready.error().field == "for") {  // an older agent

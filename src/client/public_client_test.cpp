@@ -45,7 +45,7 @@ class OlderAgentTest : public testing::Test {
                               : std::make_unique<OneView>("view", copy_));
   }
   bool reconnects() {
-    return runtime::eventually([this, before = streams_.load()] { return streams_ >= before + 2; });
+    return io::eventually([this, before = streams_.load()] { return streams_ >= before + 2; });
   }
 
   std::atomic<int> copy_ = 3;

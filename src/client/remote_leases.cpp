@@ -104,7 +104,7 @@ WitnessLink& RemoteLeases::witness_at(std::size_t agent) {
 }
 
 bool RemoteLeases::is_older(std::size_t agent) const {
-  return older_until_.contains(agent) && runtime::current_instant() < older_until_.at(agent);
+  return older_until_.contains(agent) && io::current_instant() < older_until_.at(agent);
 }
 
 std::size_t RemoteLeases::calls_max() const {
@@ -117,8 +117,8 @@ void RemoteLeases::send(lease::Lane lane, lease::Batch batch, lease::OnAnswers d
   while (channels_.size() < lease::lane_count) channels_.emplace_back(agents_);
   auto channel =
       lane == lease::Lane::renewals ? channels_of(lane).take_first() : channels_of(lane).take();
-  const auto exchange = std::make_shared<Exchange>(Exchange{
-      lane, std::move(batch), std::move(done), std::move(channel), runtime::current_instant()});
+  const auto exchange = std::make_shared<Exchange>(
+      Exchange{lane, std::move(batch), std::move(done), std::move(channel), io::current_instant()});
   std::erase_if(movable_, [](const auto& one) { return one.expired(); });
   if (lane != lease::Lane::claims) movable_.push_back(exchange);
   attempt(exchange);
@@ -159,7 +159,7 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
       return attempt(exchange);
     }
     if (reply.error().status != 404) return on_refusal(exchange, reply.error());
-    older_until_[exchange->agent] = runtime::current_instant() + version_recheck;
+    older_until_[exchange->agent] = io::current_instant() + version_recheck;
     send_next_singly(exchange);
   };
   exchange->channel->fetch(exchange->agent, encode(api::call_leases, request), wait_for(*exchange),
@@ -177,7 +177,7 @@ void RemoteLeases::retry_on_first_channel(const ExchangePtr& exchange, const Ref
   exchange->channel.reset();
   channels_of(exchange->lane).await_first([this, exchange, refusal](LaneChannels::Use first) {
     exchange->channel = std::move(first);
-    if (runtime::current_instant() - exchange->begun_at < std::chrono::seconds(1)) {
+    if (io::current_instant() - exchange->begun_at < std::chrono::seconds(1)) {
       return attempt(exchange);
     }
     exchange->answers.resize(exchange->batch.calls.size(), failed_call(refusal));

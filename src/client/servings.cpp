@@ -45,7 +45,7 @@ bool is_report_worth_repeating(const Error& error) {
 class Servings::Ticket {
  public:
   Ticket(api::ServedService wanted, AbsentAgent absent_agent,
-         std::shared_ptr<runtime::CallbackPool::Queue> warnings)
+         std::shared_ptr<io::CallbackPool::Queue> warnings)
       : id_(serving_id(wanted.service)),
         ttl_(wanted.service.ttl),
         absent_agent_(absent_agent),
@@ -64,7 +64,7 @@ class Servings::Ticket {
   }
 
   std::optional<ServedHealth::Report> undelivered_report() {
-    return with_health(&ServedHealth::next_undelivered, runtime::current_instant());
+    return with_health(&ServedHealth::next_undelivered, io::current_instant());
   }
 
   void on_held() {
@@ -134,7 +134,7 @@ class Servings::Ticket {
   std::string id_;
   Duration ttl_;
   AbsentAgent absent_agent_;
-  std::shared_ptr<runtime::CallbackPool::Queue> warnings_;
+  std::shared_ptr<io::CallbackPool::Queue> warnings_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
   ServedHealth health_;
@@ -143,7 +143,7 @@ class Servings::Ticket {
   bool is_released_ = false;
 };
 
-Servings::Servings(Agents& agents, runtime::CallbackPool& pool)
+Servings::Servings(Agents& agents, io::CallbackPool& pool)
     : agents_(agents),
       pool_(pool),
       alarm_(agents.loop(), [this] { advance(); }) {}
@@ -162,7 +162,7 @@ std::expected<Serving, Error> Servings::serve(api::ServedService wanted, AbsentA
       try {
         release();
       } catch (...) {
-        runtime::report_exception("a service may stay registered");
+        io::report_exception("a service may stay registered");
       }
     }
   };
@@ -170,7 +170,7 @@ std::expected<Serving, Error> Servings::serve(api::ServedService wanted, AbsentA
     agents_.loop().post([this, key, ticket] { remove(key, ticket); });
     ticket->await_release(timeout);
   };
-  auto hold = runtime::owned_by_this_process(new Hold{std::move(owner), release});
+  auto hold = io::owned_by_this_process(new Hold{std::move(owner), release});
   agents_.loop().post([this, key, ticket] { add(key, ticket); });
   auto started = ticket->await_start(closing, timeout);
   if (!started) return std::unexpected(std::move(started).error());
@@ -190,7 +190,7 @@ std::map<Servings::Key, Servings::TicketPtr> Servings::tickets_taking(
 std::expected<void, Error> Servings::report(const std::string& id, const api::Report& body,
                                             const SendReport& send) {
   const auto tickets = tickets_taking(id);
-  ServedHealth::Report latest{id, body, runtime::current_instant()};
+  ServedHealth::Report latest{id, body, io::current_instant()};
   // The loop may be repeating an older report, which could arrive after this one.
   const bool may_be_overtaken = std::ranges::any_of(
       tickets, [](const auto& one) { return one.second->undelivered_report().has_value(); });
@@ -252,7 +252,7 @@ void Servings::close() {
 void Servings::advance() {
   using Action = ServingSchedule::Action;
   for (;;) {
-    const Instant now = runtime::current_instant();
+    const Instant now = io::current_instant();
     const ServingSchedule::Step step = schedule_.take_step(now);
     if (step.action == Action::wait) {
       if (step.at != never) alarm_.ring_within(step.at - now);
@@ -321,7 +321,7 @@ void Servings::on_stream_end(const std::optional<Refusal>& refusal) {
       ticket->on_error(refusal->status == 404 ? too_old : refusal->error);
     }
   }
-  schedule_.on_disconnected(runtime::current_instant());
+  schedule_.on_disconnected(io::current_instant());
   alarm_.ring_within({});
   drop_stream();
 }
@@ -329,8 +329,7 @@ void Servings::on_stream_end(const std::optional<Refusal>& refusal) {
 void Servings::send(const ServingSchedule::Step& step) {
   const std::vector<std::string> path{holder_.holder, std::to_string(step.key)};
   const auto definition = [&] {
-    auto served =
-        held_.at(step.key)->with_health(&ServedHealth::definition, runtime::current_instant());
+    auto served = held_.at(step.key)->with_health(&ServedHealth::definition, io::current_instant());
     served.reported = served.reported && holder_.takes_reported;
     return served;
   };
@@ -340,7 +339,7 @@ void Servings::send(const ServingSchedule::Step& step) {
   requests_->fetch(
       0, std::move(request), renewal_timeout, [this, step, holder = holder_.holder](Reply reply) {
         using Outcome = ServingSchedule::Outcome;
-        schedule_.on_answer(reply ? Outcome::done : Outcome::failed, runtime::current_instant());
+        schedule_.on_answer(reply ? Outcome::done : Outcome::failed, io::current_instant());
         alarm_.ring_within({});
         if (holder == holder_.holder) on_reply(step.key, step.action, reply);
       });
@@ -350,10 +349,10 @@ void Servings::send_report(Key key) {
   using Outcome = ServingSchedule::Outcome;
   const TicketPtr ticket = held_.at(key);
   const auto report = ticket->undelivered_report();
-  if (!report) return schedule_.on_answer(Outcome::done, runtime::current_instant());
+  if (!report) return schedule_.on_answer(Outcome::done, io::current_instant());
   const auto on_answer = [this, key, ticket, serial = report->serial](const Reply& reply) {
     const bool is_missed = !reply && is_report_worth_repeating(reply.error().error);
-    schedule_.on_answer(is_missed ? Outcome::failed : Outcome::done, runtime::current_instant());
+    schedule_.on_answer(is_missed ? Outcome::failed : Outcome::done, io::current_instant());
     alarm_.ring_within({});
     if (is_missed) return;
     ticket->with_health(&ServedHealth::on_delivered, serial);

@@ -29,7 +29,7 @@ class Servings {
  public:
   static constexpr Duration ttl_default = std::chrono::seconds(10);
 
-  Servings(Agents& agents, runtime::CallbackPool& pool);
+  Servings(Agents& agents, io::CallbackPool& pool);
 
   /// Waits for the first answer. Errors that may pass are waited out, up to the timeout.
   /// With AbsentAgent::wait, the call returns at the first of them, and the attempts go on.
@@ -64,7 +64,7 @@ class Servings {
   void on_reply(Key key, ServingSchedule::Action action, const Reply& reply);
 
   Agents& agents_;
-  runtime::CallbackPool& pool_;
+  io::CallbackPool& pool_;
   std::atomic<Key> last_key_ = 0;
   ServingSchedule schedule_;
   std::mutex held_mutex_;  // the loop changes held_ under it, and other threads read it
@@ -78,7 +78,7 @@ class Servings {
   std::unique_ptr<Channel> requests_;
   api::Holder holder_;  // empty until the stream is open
   bool is_closed_ = false;
-  runtime::Alarm alarm_;
+  io::Alarm alarm_;
 };
 
 }  // namespace rollcall::client

@@ -40,9 +40,9 @@ Token token_of(const std::string& given) {
       return refuse("cannot read " + given.substr(1) + ": " +
                     (problem ? problem.message() : "not a regular file"));
     }
-    const auto bytes = runtime::read_file(given.substr(1), token_bytes_max);
+    const auto bytes = io::read_file(given.substr(1), token_bytes_max);
     if (!bytes) {
-      const auto limit = runtime::limit_text(errno);
+      const auto limit = io::limit_text(errno);
       if (!limit) return refuse(bytes.error().message);
       return std::unexpected(http::ClientError{http::ClientErrorCode::exhausted, *limit});
     }

@@ -225,7 +225,7 @@ void Watches::send_changes() {
 }
 
 void Watches::open_own_channel(std::uint64_t key) {
-  if (const auto shortage = runtime::descriptor_shortage()) return end_run(key, shortage);
+  if (const auto shortage = io::descriptor_shortage()) return end_run(key, shortage);
   Run& run = runs_.at(key);
   run.own_channel = std::make_unique<Channel>(agents_, http::ClientConnection::Use::once);
   run.own_channel->follow(

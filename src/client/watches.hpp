@@ -89,9 +89,9 @@ class Watches {
   bool can_share_ = true;
   bool is_closed_ = false;
 
-  runtime::Alarm synchronise_alarm_;
-  runtime::Alarm pause_alarm_;
-  runtime::Alarm refusal_alarm_;
+  io::Alarm synchronise_alarm_;
+  io::Alarm pause_alarm_;
+  io::Alarm refusal_alarm_;
 };
 
 }  // namespace rollcall::client

@@ -30,7 +30,7 @@ std::string handover_failure(const http::ClientError& error) {
 void WitnessLink::accept(const api::WitnessOffer& offer, bool is_local, Duration timeout,
                          std::function<void()> done) {
   const bool has_restarted = std::exchange(tried_socket_, offer.socket) != offer.socket;
-  if (!has_restarted && runtime::current_instant() < retry_at_) return done();
+  if (!has_restarted && io::current_instant() < retry_at_) return done();
   std::string failure = waiting_.empty() ? send(offer, is_local, timeout) : "";
   waiting_.push_back(std::move(done));
   if (!failure.empty()) finish(std::move(failure));
@@ -49,9 +49,9 @@ std::string WitnessLink::send(const api::WitnessOffer& offer, bool is_local, Dur
   }
   request.descriptors = {lease::Tether::of_this_process().reading_end()};
   for (const pid_t pid : {::getpid(), pid_t{1}}) {
-    runtime::UniqueFd pidfd = os::open_pidfd(pid);
+    io::UniqueFd pidfd = os::open_pidfd(pid);
     if (!pidfd.is_open()) {
-      return runtime::limit_text(errno).value_or(
+      return io::limit_text(errno).value_or(
           "pidfd_open is not available; it needs Linux 5.3, and a seccomp profile that allows it");
     }
     request.descriptors.push_back(pidfds_.emplace_back(std::move(pidfd)).get());
@@ -67,7 +67,7 @@ std::string WitnessLink::send(const api::WitnessOffer& offer, bool is_local, Dur
 void WitnessLink::finish(std::string failure) {
   pidfds_.clear();
   failure_ = std::move(failure);
-  retry_at_ = failure_.empty() ? Instant() : runtime::current_instant() + witness_backoff;
+  retry_at_ = failure_.empty() ? Instant() : io::current_instant() + witness_backoff;
   for (const auto& done : std::exchange(waiting_, {})) done();
 }
 

@@ -39,7 +39,7 @@ class WitnessLink {
   Agents& agents_;
   std::size_t agent_;
   http::ClientConnection connection_;
-  std::vector<runtime::UniqueFd> pidfds_;  // until they are sent
+  std::vector<io::UniqueFd> pidfds_;  // until they are sent
   std::vector<std::function<void()>> waiting_;
   std::string id_;
   std::string failure_;

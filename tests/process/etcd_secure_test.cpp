@@ -89,11 +89,11 @@ class EtcdTlsLibraryTest : public EtcdMembers {
   /// Lets only "root" in, with the password "all".
   void turn_users_on() {
     const EtcdConfig config = config_of(options());
-    std::shared_ptr<runtime::HttpConnection> link;
+    std::shared_ptr<io::HttpConnection> link;
     bool is_open = false;
     ASSERT_TRUE(test::eventually([&] {
       if (link) link->close();
-      link = runtime::make_http_connection(io, *make_tls(config));
+      link = io::make_http_connection(io, *make_tls(config));
       link->open(config.servers.front(), 1s, [&](auto opened) { is_open = opened.has_value(); });
       return until([&] { return is_open; }, 1s);
     }));

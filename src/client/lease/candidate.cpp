@@ -31,25 +31,25 @@ class Candidate::Impl {
       scheduler->resign(seat);
       seat->await_leaving(seat->request_timeout());
     } catch (...) {
-      runtime::report_exception("a lease may last until its TTL");
+      io::report_exception("a lease may last until its TTL");
     }
   }
 
   std::shared_ptr<lease::Scheduler> scheduler;
   std::shared_ptr<lease::Seat> seat;
-  runtime::ForkMark fork;
+  io::ForkMark fork;
 };
 
 std::expected<Candidate, Error> lease::Scheduler::stand(std::shared_ptr<Scheduler> scheduler,
                                                         const CandidateOptions& options,
                                                         Candidate::OnChange on_change) {
   if (auto error = Seat::check(options)) return std::unexpected(*std::move(error));
-  return runtime::or_error([&]() -> std::expected<Candidate, Error> {
+  return io::or_error([&]() -> std::expected<Candidate, Error> {
     const auto seat = std::make_shared<Seat>(options, std::move(on_change), scheduler->pool_,
                                              scheduler->backend_);
     // The candidate keeps the scheduler alive for as long as the program can reach the seat.
     seat->set_waker([&self = *scheduler](const std::shared_ptr<Seat>& own) { self.wake(own); });
-    Candidate candidate(runtime::owned_by_this_process(new Candidate::Impl(scheduler, seat)));
+    Candidate candidate(io::owned_by_this_process(new Candidate::Impl(scheduler, seat)));
     scheduler->loop_.post([&self = *scheduler, seat] { self.add(seat); });
     return candidate;
   });
@@ -130,7 +130,7 @@ std::expected<std::shared_ptr<lease::Guard>, Error> lease::Guard::create(
 }
 
 std::expected<int, Error> Candidate::run(const std::vector<std::string>& command) const {
-  return runtime::or_error([&]() -> std::expected<int, Error> {
+  return io::or_error([&]() -> std::expected<int, Error> {
     const auto guard = lease::Guard::create(*this);
     if (!guard) return std::unexpected(guard.error());
     // Callbacks cannot pass on the renewals: the caller may be one of them.

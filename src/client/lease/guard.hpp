@@ -66,7 +66,7 @@ class Guard {
   std::string group_;
   std::string id_;
   std::shared_ptr<GuardPage> page_;
-  runtime::UniqueFd wakeup_;
+  io::UniqueFd wakeup_;
   GuardPlan plan_;
   Tether::Hold hold_;
   Tether::Hold job_;  // delays the release of the lease

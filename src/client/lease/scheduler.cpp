@@ -16,7 +16,7 @@ constexpr Duration sleep_max = std::chrono::seconds(5);
 
 }  // namespace
 
-Scheduler::Scheduler(runtime::EventLoop& loop, runtime::CallbackPool& pool, Backend& backend)
+Scheduler::Scheduler(io::EventLoop& loop, io::CallbackPool& pool, Backend& backend)
     : loop_(loop),
       pool_(pool),
       backend_(backend),
@@ -103,7 +103,7 @@ void Scheduler::dispatch() {
     } catch (...) {
       // A batch that could not be put together is overdue already.
       if (number != 0) {
-        dispatcher_.fail_batch(lane, number, runtime::exception_error(), lease_now());
+        dispatcher_.fail_batch(lane, number, io::exception_error(), lease_now());
       }
     }
   }

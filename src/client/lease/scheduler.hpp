@@ -18,7 +18,7 @@ namespace rollcall::lease {
 /// Threads: any. Stop the loop before the scheduler is destroyed.
 class Scheduler {
  public:
-  Scheduler(runtime::EventLoop& loop, runtime::CallbackPool& pool, Backend& backend);
+  Scheduler(io::EventLoop& loop, io::CallbackPool& pool, Backend& backend);
 
   /// The candidate keeps `scheduler` alive. Errors: invalid_option, with the field; overloaded.
   static std::expected<Candidate, Error> stand(std::shared_ptr<Scheduler> scheduler,
@@ -47,14 +47,14 @@ class Scheduler {
   void send_batch(Lane lane, Batch batch);
   Subscription follow(Key key, const CandidateOptions& options);
 
-  runtime::EventLoop& loop_;
-  runtime::CallbackPool& pool_;
+  io::EventLoop& loop_;
+  io::CallbackPool& pool_;
   Backend& backend_;
 
   std::map<Key, SeatPtr> seats_;  // those that the dispatcher knows
   election::Dispatcher dispatcher_;
-  runtime::Alarm dispatch_alarm_;
-  std::optional<runtime::ReadableWatch> tether_mark_;
+  io::Alarm dispatch_alarm_;
+  std::optional<io::ReadableWatch> tether_mark_;
 
   std::mutex leaving_mutex_;
   std::map<Key, SeatPtr> leaving_;

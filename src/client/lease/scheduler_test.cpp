@@ -13,7 +13,7 @@ namespace rollcall::lease {
 namespace {
 
 using namespace std::chrono_literals;
-using runtime::eventually;
+using io::eventually;
 
 /// Also the backend: a cluster in which every join leads, with a new token.
 class SchedulerTest : public testing::Test, public Backend {
@@ -42,8 +42,8 @@ class SchedulerTest : public testing::Test, public Backend {
   std::uint64_t view_ = 0;
   std::atomic<int> renewals_ = 0;
   std::atomic<bool> throws_once_ = false;
-  runtime::EventLoop loop_{"test"};
-  runtime::CallbackPool pool_{loop_};
+  io::EventLoop loop_{"test"};
+  io::CallbackPool pool_{loop_};
   std::shared_ptr<Scheduler> scheduler_ = std::make_shared<Scheduler>(loop_, pool_, *this);
 };
 

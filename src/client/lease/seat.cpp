@@ -88,7 +88,7 @@ std::optional<Error> Seat::check(const CandidateOptions& options) {
   return invalid_option(problem->field, "allowed: " + std::string(problem->allowed));
 }
 
-Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool,
+Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, io::CallbackPool& pool,
            const Backend& backend)
     : key_(election::Dispatcher::Key{++last_seat_key}),
       backend_(backend),
@@ -189,7 +189,7 @@ bool Seat::end_job() {
 }
 
 void Seat::await_leaving(Duration limit) {
-  if (runtime::is_member_thread) return;
+  if (io::is_member_thread) return;
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, resigned_at_ + limit - lease_now(),
                     [this] { return candidacy_.has_left(); });
@@ -309,12 +309,12 @@ void Seat::run_callbacks() {
   const bool has_new_token = std::exchange(has_new_token_, false);
   const std::vector<std::string> warnings = std::exchange(warnings_, {});
   lock.unlock();
-  if (callbacks->on_status) runtime::call_shielded(callbacks->on_status);
+  if (callbacks->on_status) io::call_shielded(callbacks->on_status);
   if (has_new_token && callbacks->on_change) {
     // A job that on_change starts inherits the signal mask.
     sigset_t own;
     ::pthread_sigmask(SIG_SETMASK, &creator_signals_, &own);
-    runtime::call_shielded(callbacks->on_change);
+    io::call_shielded(callbacks->on_change);
     ::pthread_sigmask(SIG_SETMASK, &own, nullptr);
   }
   for (const std::string& text : warnings) std::fprintf(stderr, "rollcall: %s\n", text.c_str());

@@ -28,7 +28,7 @@ inline Instant lease_now() {
 class Seat final : public election::Participant, public std::enable_shared_from_this<Seat> {
  public:
   /// The options must be valid. An empty id is replaced by a unique one.
-  Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool,
+  Seat(CandidateOptions options, Candidate::OnChange on_change, io::CallbackPool& pool,
        const Backend& backend);
 
   /// Errors: invalid_option, with the field.
@@ -113,7 +113,7 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   election::Dispatcher::Key key_;
   const Backend& backend_;  // only for the event loop
   Tether& tether_ = Tether::of_this_process();
-  std::shared_ptr<runtime::CallbackPool::Queue> queue_;
+  std::shared_ptr<io::CallbackPool::Queue> queue_;
   sigset_t creator_signals_{};
   std::function<void(const std::shared_ptr<Seat>&)> wake_;
 

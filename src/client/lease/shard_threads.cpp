@@ -27,7 +27,7 @@ ShardThreads::~ShardThreads() {
   try {
     seat_.use_ledger([](ShardLedger& ledger, Instant) { ledger.drain(); });
   } catch (...) {
-    runtime::report_exception("shards may move late");
+    io::report_exception("shards may move late");
   }
   std::unique_lock lock(mutex_);
   for (auto& [shard, task] : tasks_) request_stop(task);
@@ -96,7 +96,7 @@ void ShardThreads::end(std::uint32_t shard, const char* failure) noexcept {
       ledger.end_work(shard, failure == nullptr ? returned : failed, now);
     });
   } catch (...) {
-    runtime::report_exception("a shard may move late");
+    io::report_exception("a shard may move late");
   }
   tasks_.find(shard)->second.has_ended = true;
   ended_.notify_all();

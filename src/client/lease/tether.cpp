@@ -34,7 +34,7 @@ Tether::Tether() {
     throw std::system_error(errno, std::generic_category(), "pipe");
   }
   reading_end_.reset(ends[0]);
-  const runtime::UniqueFd original(ends[1]);
+  const io::UniqueFd original(ends[1]);
   // The copy survives exec(), and is above the numbers that shell scripts redirect.
   constexpr int number_min = 10;
   writing_end_.reset(::fcntl(original.get(), F_DUPFD, number_min));

@@ -72,8 +72,8 @@ class Tether {
   [[nodiscard]] bool has_named_child() const { return !child_.command.empty() && !child_.is_copy; }
   void set_mark(bool is_marked) noexcept;
 
-  runtime::UniqueFd reading_end_;
-  runtime::UniqueFd writing_end_;
+  io::UniqueFd reading_end_;
+  io::UniqueFd writing_end_;
   std::mutex mutex_;
   std::atomic<bool> is_marked_ = false;
   std::atomic<std::size_t> leaderships_ = 0;

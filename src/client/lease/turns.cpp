@@ -122,7 +122,7 @@ std::expected<void, Error> run_shards(const Stand& stand, const std::string& gro
                                       const ShardWork& work, const ShardOptions& options,
                                       const std::stop_token& stop) {
   if (!work) return std::unexpected(invalid_option("work", "it must not be empty"));
-  return runtime::or_error([&]() -> std::expected<void, Error> {
+  return io::or_error([&]() -> std::expected<void, Error> {
     auto worker = stand_as_worker(stand, group, options);
     if (!worker) return std::unexpected(std::move(worker).error());
     const auto joined = await_turn(*worker, options.timeout, stop);

@@ -32,11 +32,11 @@ DnsDatagrams::DnsDatagrams() {
 
 /// A socket for IPv6 takes IPv4 as well, and tells of both in its own form. Asked for both forms,
 /// it would say more than there is room for.
-void DnsDatagrams::prepare(int socket, runtime::Family family) {
-  if (family == runtime::Family::v4) {
-    runtime::set_socket_option(socket, IPPROTO_IP, IP_PKTINFO, 1);
+void DnsDatagrams::prepare(int socket, io::Family family) {
+  if (family == io::Family::v4) {
+    io::set_socket_option(socket, IPPROTO_IP, IP_PKTINFO, 1);
   } else {
-    runtime::set_socket_option(socket, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
+    io::set_socket_option(socket, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
   }
 }
 

@@ -37,7 +37,7 @@ class DnsDatagrams {
   DnsDatagrams& operator=(const DnsDatagrams&) = delete;
 
   /// Has the socket, which is bound, say where a datagram came to.
-  static void prepare(int socket, runtime::Family family);
+  static void prepare(int socket, io::Family family);
 
   /// Takes what has come, calls answer(query, out), which gives the length of what it has put there
   /// (0: none), and sends that. Returns how many came; less than size_max means that there are no
@@ -73,7 +73,7 @@ class DnsDatagrams {
 
   Side in_;
   Side out_;
-  std::array<runtime::RawAddress, size_max> addresses_{};
+  std::array<io::RawAddress, size_max> addresses_{};
   std::array<Control, size_max> controls_{};
   struct Buffers {
     std::array<std::array<std::byte, query_bytes_max>, size_max> queries;

@@ -54,7 +54,7 @@ class DnsServer::Core final : public DnsServer {
   std::optional<DnsZone> zone_;
   std::optional<DnsDatagrams> datagrams_;
   std::set<std::shared_ptr<DnsStream>> streams_;
-  runtime::Thread thread_;
+  io::Thread thread_;
 };
 
 /// One port for both; where any will do, one that is free for both.
@@ -82,11 +82,10 @@ void DnsServer::Core::start(DnsZone::Setup setup) {
   zone_.emplace(std::move(setup));
   datagrams_.emplace();
   const bool is_v6 = udp_.local_endpoint().address().is_v6();
-  DnsDatagrams::prepare(udp_.native_handle(), is_v6 ? runtime::Family::v6 : runtime::Family::v4);
+  DnsDatagrams::prepare(udp_.native_handle(), is_v6 ? io::Family::v6 : io::Family::v4);
   wait_for_datagrams();
   accept();
-  thread_ =
-      runtime::Thread("rollcall-dns", runtime::Thread::helper_stack_bytes, [this] { io_.run(); });
+  thread_ = io::Thread("rollcall-dns", io::Thread::helper_stack_bytes, [this] { io_.run(); });
 }
 
 void DnsServer::Core::stop() {

@@ -35,7 +35,7 @@ class Closing {
  private:
   struct OfProcess {
     std::stop_source source;
-    runtime::ForkMark fork;
+    io::ForkMark fork;
   };
   std::atomic<OfProcess*> current_ = new OfProcess;
 };
@@ -52,7 +52,7 @@ struct rollcall_handle {
   };
   /// Also held by its candidates.
   std::shared_ptr<Shared> shared;
-  rollcall::runtime::ForkMark fork = {};
+  rollcall::io::ForkMark fork = {};
 };
 // NOLINTEND(readability-identifier-naming)
 
@@ -73,7 +73,7 @@ rollcall_error* guarded(Work work) {
   } catch (const Refusal& refusal) {
     return new rollcall_error{refusal.error};
   } catch (const std::exception&) {
-    return new rollcall_error{runtime::exception_error()};
+    return new rollcall_error{io::exception_error()};
   }
 }
 

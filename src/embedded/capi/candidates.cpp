@@ -7,7 +7,7 @@
 // NOLINTNEXTLINE(readability-identifier-naming): a name of rollcall.h
 struct rollcall_guard {
   std::shared_ptr<rollcall::lease::Guard> guard;
-  rollcall::runtime::ForkMark fork = {};
+  rollcall::io::ForkMark fork = {};
 };
 
 namespace rollcall::capi {

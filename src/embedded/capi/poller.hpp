@@ -29,7 +29,7 @@ class PollableFlag {
   }
 
  private:
-  runtime::UniqueFd fd_;
+  io::UniqueFd fd_;
   bool is_set_ = false;
 };
 
@@ -54,5 +54,5 @@ class ReadySet {
 // NOLINTNEXTLINE(readability-identifier-naming): a name of rollcall.h
 struct rollcall_poller {
   std::shared_ptr<rollcall::capi::ReadySet> ready = std::make_shared<rollcall::capi::ReadySet>();
-  rollcall::runtime::ForkMark fork = {};
+  rollcall::io::ForkMark fork = {};
 };

@@ -29,7 +29,7 @@ class Waitable {
   /// Posts this object once, when state() has one of these bits.
   void add_to(const rollcall_poller& poller, unsigned awaited);
 
-  runtime::ForkMark fork;
+  io::ForkMark fork;
 
  protected:
   using Lock = std::unique_lock<std::mutex>;

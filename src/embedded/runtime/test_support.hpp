@@ -34,6 +34,8 @@
 /// for a condition, with a deadline that only a hung program reaches.
 namespace rollcall::runtime {
 
+using namespace std::chrono_literals;
+
 inline Address loopback(std::uint16_t port = 0) {
   return Address::v4(127, 0, 0, 1, port);
 }
@@ -46,7 +48,7 @@ inline Address loopback_v6(std::uint16_t port = 0) {
 /// Runs handlers until the condition holds.
 template <class Condition>
 testing::AssertionResult run_until(boost::asio::io_context& io, Condition condition) {
-  const auto end = std::chrono::steady_clock::now() + test_deadline;
+  const auto end = std::chrono::steady_clock::now() + io::test_deadline;
   while (!condition()) {
     if (std::chrono::steady_clock::now() > end) return testing::AssertionFailure() << "timed out";
     io.restart();
@@ -117,10 +119,10 @@ class ChildProcess {
 /// A plain blocking TCP peer, for saying anything at all to what is under test.
 class RawPeer {
  public:
-  explicit RawPeer(UniqueFd fd) : fd_(std::move(fd)) {}
+  explicit RawPeer(io::UniqueFd fd) : fd_(std::move(fd)) {}
   static RawPeer connect_to(const Address& address) {
-    UniqueFd fd(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    const RawAddress raw = to_raw(address, Family::v4);
+    io::UniqueFd fd(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const io::RawAddress raw = io::to_raw(address, io::Family::v4);
     EXPECT_EQ(::connect(fd.get(), raw.data(), raw.size), 0);
     return RawPeer(std::move(fd));
   }
@@ -128,7 +130,7 @@ class RawPeer {
   static RawPeer accept_from(int listener) {
     pollfd wait{listener, POLLIN, 0};
     EXPECT_EQ(::poll(&wait, 1, 20'000), 1);
-    UniqueFd fd(::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC));
+    io::UniqueFd fd(::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC));
     EXPECT_TRUE(fd.is_open());
     return RawPeer(std::move(fd));
   }
@@ -161,7 +163,7 @@ class RawPeer {
   }
 
  private:
-  UniqueFd fd_;
+  io::UniqueFd fd_;
   ByteVector heard_;
 };
 

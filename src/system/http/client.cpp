@@ -27,8 +27,7 @@ std::expected<T, ClientError> run_blocking(const std::stop_token& stop, const St
   try {
     start(connection, [&result](auto outcome) { result = std::move(outcome); });
   } catch (const boost::system::system_error&) {  // an io_context needs descriptors
-    return std::unexpected(
-        ClientError{ClientErrorCode::exhausted, runtime::exception_error().message});
+    return std::unexpected(ClientError{ClientErrorCode::exhausted, io::exception_error().message});
   }
   io.run();
   return result;
@@ -39,7 +38,7 @@ constexpr std::string_view unix_scheme = "unix:";
 std::expected<ServerAddress, ClientError> parse_socket(std::string_view text) {
   const std::string_view path = text.substr(unix_scheme.size());
   // Any user can take an abstract name, and would then get the token.
-  if (!path.empty() && !path.starts_with('@') && path.size() <= runtime::socket_name_bytes_max) {
+  if (!path.empty() && !path.starts_with('@') && path.size() <= io::socket_name_bytes_max) {
     return ServerAddress{.socket = std::string(path)};
   }
   return std::unexpected(

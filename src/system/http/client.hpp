@@ -54,12 +54,12 @@ struct ClientError {
   bool is_unsent = false;
 };
 
-using TlsFiles = runtime::TlsFiles;
+using TlsFiles = io::TlsFiles;
 
 /// What the latest connection to a server used. Reading certificates needs descriptors, so this
 /// stands in while the process has none.
 struct ServerCache {
-  std::shared_ptr<runtime::TlsContext> tls;
+  std::shared_ptr<io::TlsContext> tls;
   Instant tls_read_at{};
 };
 
@@ -74,7 +74,7 @@ struct ServerAddress {
   /// Optional. Only one thread may use the addresses that share it.
   std::shared_ptr<ServerCache> cache = {};
   /// Optional: which of the host name's addresses is meant.
-  runtime::ListedServer listed = {};
+  io::ListedServer listed = {};
 
   bool operator==(const ServerAddress&) const = default;
 };

@@ -22,8 +22,8 @@ namespace beast = boost::beast;
 using ErrorCode = boost::system::error_code;
 
 std::optional<ClientError> tls_error_of(ErrorCode code) {
-  using runtime::TlsFault;
-  switch (runtime::tls_fault_of(code)) {
+  using io::TlsFault;
+  switch (io::tls_fault_of(code)) {
     case TlsFault::none:
       return std::nullopt;
     case TlsFault::speaks_plain:
@@ -56,15 +56,15 @@ ClientError exhausted(std::string limit) {
   return {.code = ClientErrorCode::exhausted, .message = std::move(limit)};
 }
 
-ClientError error_of(const runtime::HttpError& failure, const ServerAddress& server) {
+ClientError error_of(const io::HttpError& failure, const ServerAddress& server) {
   const ErrorCode code = failure.code;
-  if (failure.phase < runtime::HttpError::Phase::requesting &&
+  if (failure.phase < io::HttpError::Phase::requesting &&
       code.category() == boost::system::system_category()) {
-    if (auto limit = runtime::limit_text(code.value())) return exhausted(*std::move(limit));
+    if (auto limit = io::limit_text(code.value())) return exhausted(*std::move(limit));
   }
   if (is_lookup_error(code)) {
     // The C library also says this if it cannot open /etc/hosts or a socket.
-    if (auto shortage = runtime::descriptor_shortage()) return exhausted(shortage->message);
+    if (auto shortage = io::descriptor_shortage()) return exhausted(shortage->message);
     return {.code = ClientErrorCode::no_such_host,
             .message = "no address is known for host \"" + server.host + "\""};
   }
@@ -90,9 +90,9 @@ ClientError error_of(const runtime::HttpError& failure, const ServerAddress& ser
   return {.code = ClientErrorCode::broken, .message = code.message()};
 }
 
-ClientError unusable(const runtime::TlsFiles& files, const runtime::TlsProblem& problem) {
-  if (auto limit = runtime::limit_text(problem.os_error)) return exhausted(*std::move(limit));
-  using About = runtime::TlsProblem::About;
+ClientError unusable(const io::TlsFiles& files, const io::TlsProblem& problem) {
+  if (auto limit = io::limit_text(problem.os_error)) return exhausted(*std::move(limit));
+  using About = io::TlsProblem::About;
   std::string what = "TLS is not available here: ";
   if (problem.about == About::authorities) {
     what = files.authorities + " contains no CA certificate: ";
@@ -103,26 +103,26 @@ ClientError unusable(const runtime::TlsFiles& files, const runtime::TlsProblem& 
 }
 
 /// Null for plain HTTP.
-std::expected<std::shared_ptr<runtime::TlsContext>, ClientError> tls_context_for(
+std::expected<std::shared_ptr<io::TlsContext>, ClientError> tls_context_for(
     const ServerAddress& server) {
   if (!server.tls) return nullptr;
   // Reading the system's authorities takes many milliseconds, so a burst of connections does it
   // once.
   constexpr Duration reuse_max = std::chrono::seconds(2);
-  const Instant now = runtime::current_instant();
+  const Instant now = io::current_instant();
   ServerCache none;
   ServerCache& cache = server.cache ? *server.cache : none;
-  if (cache.tls && (now - cache.tls_read_at < reuse_max || runtime::descriptor_shortage())) {
+  if (cache.tls && (now - cache.tls_read_at < reuse_max || io::descriptor_shortage())) {
     return cache.tls;
   }
-  auto context = runtime::make_client_context(*server.tls);
+  auto context = io::make_client_context(*server.tls);
   if (!context) return std::unexpected(unusable(*server.tls, context.error()));
   cache.tls_read_at = now;
   return cache.tls = *std::move(context);
 }
 
-runtime::HttpRequest to_http(const ClientRequest& request, ClientConnection::Use use,
-                             runtime::HttpLimits limits) {
+io::HttpRequest to_http(const ClientRequest& request, ClientConnection::Use use,
+                        io::HttpLimits limits) {
   return {.method = request.method,
           .target = request.target,
           .headers = {{"Connection", use == ClientConnection::Use::once ? "close" : ""},
@@ -136,7 +136,7 @@ runtime::HttpRequest to_http(const ClientRequest& request, ClientConnection::Use
 /// Turns the body of an event stream into callbacks, and leaves any other body alone.
 struct EventStreamReader {
   /// A callback may close the connection.
-  void on_progress(runtime::HttpConnection& connection, runtime::HttpResponse& response) {
+  void on_progress(io::HttpConnection& connection, io::HttpResponse& response) {
     if (response.status != 200 || !response.content_type.starts_with("text/event-stream")) return;
     if (!std::exchange(has_opened, true) && callbacks.opened) callbacks.opened();
     events.feed(response.body);
@@ -151,7 +151,7 @@ struct EventStreamReader {
   }
 
   /// A server that stops ends the body or closes the connection. The caller resumes in either case.
-  void on_result(std::expected<runtime::HttpResponse, runtime::HttpError> response) const {
+  void on_result(std::expected<io::HttpResponse, io::HttpError> response) const {
     if (has_opened && (response || is_plain_end(response.error().code))) {
       return on_end(StreamEnd::closed);
     }
@@ -195,9 +195,9 @@ void ClientConnection::close() {
 bool ClientConnection::is_open_to(const ServerAddress& server) const {
   // Half of what an agent allows: a request must not meet the close of an idle connection.
   constexpr Duration idle_max = std::chrono::seconds(30);
-  const Instant now = runtime::current_instant();
+  const Instant now = io::current_instant();
   if (idle_since_ == never || now - idle_since_ >= idle_max || server != server_) return false;
-  const runtime::ListedServer& listed = server.listed;
+  const io::ListedServer& listed = server.listed;
   return connection_->is_reusable() &&
          (!listed.list || listed.list->may_reuse(listed.index, connection_->peer_address(), now));
 }
@@ -210,7 +210,7 @@ void ClientConnection::fetch(const ServerAddress& server, const ClientRequest& r
                                std::move(response->body)});
   };
   start(server, {.request = to_http(request, use_, {.body_bytes_max = client_response_bytes_max}),
-                 .deadline = runtime::current_instant() + timeout,
+                 .deadline = io::current_instant() + timeout,
                  .on_result = on_result,
                  .on_unsent = [done = std::move(on_response)](ClientError error) {
                    done(std::unexpected(std::move(error)));
@@ -222,13 +222,13 @@ void ClientConnection::follow(const ServerAddress& server, const ClientRequest& 
                               OnEnd on_end) {
   const auto reader = std::make_shared<EventStreamReader>(
       EventStreamReader{server, timeouts, std::move(callbacks), std::move(on_end)});
-  runtime::HttpRequest sent = to_http(request, Use::once, {});
+  io::HttpRequest sent = to_http(request, Use::once, {});
   if (timeouts.quick_silence.count() > 0) {
     sent.headers.emplace_back(QuickHeartbeats::header, QuickHeartbeats::value);
   }
   start(server,
         {.request = std::move(sent),
-         .deadline = runtime::current_instant() + timeouts.open,
+         .deadline = io::current_instant() + timeouts.open,
          .on_progress = [this, reader](auto& so_far) { reader->on_progress(*connection_, so_far); },
          .on_result = [reader](Result result) { reader->on_result(std::move(result)); },
          .on_unsent =
@@ -243,7 +243,7 @@ void ClientConnection::connect(const ServerAddress& server, Exchange exchange) {
   close();
   server_ = server;
   const auto tls = tls_context_for(server);
-  connection_ = runtime::make_http_connection(io_, tls.value_or(nullptr));
+  connection_ = io::make_http_connection(io_, tls.value_or(nullptr));
   const auto fail = [this, on_unsent = exchange.on_unsent](ClientError error) {
     close();
     error.is_unsent = true;
@@ -254,7 +254,7 @@ void ClientConnection::connect(const ServerAddress& server, Exchange exchange) {
       if (!unused.expired()) fail(error);
     });
   }
-  const Duration timeout = exchange.deadline - runtime::current_instant();
+  const Duration timeout = exchange.deadline - io::current_instant();
   auto on_open = [this, fail, waiting = std::move(exchange)](const auto& opened) {
     if (!opened) return fail(error_of(opened.error(), server_));
     is_local_ = connection_->is_local();
@@ -268,9 +268,9 @@ void ClientConnection::connect(const ServerAddress& server, Exchange exchange) {
 
 void ClientConnection::send(const Exchange& exchange) {
   idle_since_ = never;
-  connection_->stream(exchange.request, exchange.deadline - runtime::current_instant(),
+  connection_->stream(exchange.request, exchange.deadline - io::current_instant(),
                       exchange.on_progress, [this, done = exchange.on_result](Result result) {
-                        idle_since_ = runtime::current_instant();
+                        idle_since_ = io::current_instant();
                         if (!connection_->is_open()) close();
                         done(std::move(result));
                       });

@@ -50,11 +50,11 @@ class ClientConnection {
   [[nodiscard]] bool is_local() const { return is_local_; }
 
  private:
-  using Result = std::expected<runtime::HttpResponse, runtime::HttpError>;
+  using Result = std::expected<io::HttpResponse, io::HttpError>;
   struct Exchange {
-    runtime::HttpRequest request;
+    io::HttpRequest request;
     Instant deadline;
-    runtime::HttpConnection::OnProgress on_progress;
+    io::HttpConnection::OnProgress on_progress;
     std::function<void(Result)> on_result;
     std::function<void(ClientError)> on_unsent;
   };
@@ -66,8 +66,8 @@ class ClientConnection {
   boost::asio::io_context& io_;
   Use use_;
   ServerAddress server_;
-  std::shared_ptr<runtime::HttpConnection> connection_;
-  runtime::UniqueFd spare_;
+  std::shared_ptr<io::HttpConnection> connection_;
+  io::UniqueFd spare_;
   /// `never` while a request is open.
   Instant idle_since_ = never;
   bool is_local_ = false;

@@ -73,9 +73,9 @@ bool has_hung_up(int socket) {
 
 std::string client_text(int socket, Listener listener) {
   if (listener == Listener::tcp) {
-    runtime::RawAddress raw;
+    io::RawAddress raw;
     if (::getpeername(socket, raw.data(), &raw.size) != 0) return "unknown";
-    return to_text(runtime::from_raw(raw));
+    return to_text(io::from_raw(raw));
   }
   ucred process{};
   socklen_t size = sizeof process;
@@ -94,7 +94,7 @@ void append_hex(std::string& out, std::size_t number) {
 Connection::Connection(ConnectionId id, Socket socket, ConnectionHost& host, Listener listener)
     : id_(id),
       socket_(std::move(socket)),
-      stream_(runtime::make_plain_stream(socket_)),
+      stream_(io::make_plain_stream(socket_)),
       host_(host),
       listener_(listener),
       peer_(client_text(socket_.native_handle(), listener)) {}
@@ -127,12 +127,12 @@ std::optional<SteadyTime> Connection::stalled_since(SteadyTime now) const {
 
 // --- Greeting -----------------------------------------------------------------------------------
 
-void Connection::start(std::shared_ptr<runtime::TlsContext> tls) {
+void Connection::start(std::shared_ptr<io::TlsContext> tls) {
   tls ? greet(std::move(tls)) : begin_request();
 }
 
 /// Looks at the first byte: who speaks plain HTTP here understands an answer in plain HTTP alone.
-void Connection::greet(std::shared_ptr<runtime::TlsContext> tls) {
+void Connection::greet(std::shared_ptr<io::TlsContext> tls) {
   enter(State::greeting, now() + host_.limits().handshake_max);
   socket_.async_receive(
       asio::buffer(scratch_.data(), 1), Socket::message_peek,
@@ -144,8 +144,8 @@ void Connection::greet(std::shared_ptr<runtime::TlsContext> tls) {
       });
 }
 
-void Connection::shake_hands(std::shared_ptr<runtime::TlsContext> tls) {
-  stream_ = runtime::make_tls_stream(socket_, std::move(tls));
+void Connection::shake_hands(std::shared_ptr<io::TlsContext> tls) {
+  stream_ = io::make_tls_stream(socket_, std::move(tls));
   is_tls_ = true;
   stream_->shake_hands({}, [self = shared_from_this()](const ErrorCode& error, std::size_t) {
     if (self->state_ != State::greeting) return;
@@ -186,8 +186,8 @@ void Connection::read_with_descriptors() {
     if (error) return self->on_read(error, 0);
     if (self->state_ != State::idle && self->state_ != State::reading) return;
     char* const room = static_cast<char*>(self->buffer_.prepare(read_bytes).data());
-    const ssize_t size = runtime::receive_with_descriptors(self->socket_.native_handle(),
-                                                           {room, read_bytes}, self->descriptors_);
+    const ssize_t size = io::receive_with_descriptors(self->socket_.native_handle(),
+                                                      {room, read_bytes}, self->descriptors_);
     if (size > 0) return self->on_read({}, static_cast<std::size_t>(size));
     size < 0 && errno == EAGAIN ? self->read() : self->on_read(asio::error::eof, 0);
   });

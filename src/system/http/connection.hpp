@@ -63,7 +63,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
              Listener listener = Listener::tcp);
 
   /// With an identity, the client must use TLS.
-  void start(std::shared_ptr<runtime::TlsContext> tls);
+  void start(std::shared_ptr<io::TlsContext> tls);
   /// Gives the request that has arrived to ConnectionHost::on_request().
   void proceed();
 
@@ -116,8 +116,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   };
 
   void enter(State state, SteadyTime deadline);
-  void greet(std::shared_ptr<runtime::TlsContext> tls);
-  void shake_hands(std::shared_ptr<runtime::TlsContext> tls);
+  void greet(std::shared_ptr<io::TlsContext> tls);
+  void shake_hands(std::shared_ptr<io::TlsContext> tls);
   void begin_request();
   void read();
   void read_with_descriptors();
@@ -154,12 +154,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   ConnectionId id_{};
   Socket socket_;
-  std::unique_ptr<runtime::ByteStream> stream_;
+  std::unique_ptr<io::ByteStream> stream_;
   bool is_tls_ = false;
   ConnectionHost& host_;
   Listener listener_;
   std::string peer_;
-  std::vector<runtime::UniqueFd> descriptors_;  // of the request being read
+  std::vector<io::UniqueFd> descriptors_;  // of the request being read
 
   State state_ = State::idle;
   SteadyTime protected_until_{};

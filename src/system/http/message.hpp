@@ -44,7 +44,7 @@ struct Request {
   /// At the time when the request is handled. Only checked for POST and PUT.
   Presence presence = Presence::waiting;
   /// Those that came with it over a Unix socket; null if none did.
-  std::shared_ptr<std::vector<runtime::UniqueFd>> descriptors = {};
+  std::shared_ptr<std::vector<io::UniqueFd>> descriptors = {};
   /// Its connection, if that is a Unix socket. It may be closed once the handler has returned.
   int unix_socket = -1;
   /// The client, for the log: "10.0.0.7:51234", or "pid 4711, uid 1000" on a Unix socket.

@@ -11,9 +11,9 @@ namespace rollcall::http {
 
 template <class Step>
 void Scheduler::charge(Duration& used, Step step) {
-  const Instant begun = runtime::current_instant();
+  const Instant begun = io::current_instant();
   step();
-  used += runtime::current_instant() - begun;
+  used += io::current_instant() - begun;
   if (used >= slice) post_slice();
 }
 
@@ -23,7 +23,7 @@ void Scheduler::on_request(Connection& connection) {
   if ((used < slice || demand.work == Work::probe) && admission_.start(demand)) {
     return charge(used, [&connection] { connection.proceed(); });
   }
-  if (admission_.enqueue(connection.weak_from_this(), demand, runtime::current_instant())) return;
+  if (admission_.enqueue(connection.weak_from_this(), demand, io::current_instant())) return;
   refuse_(connection, too_many_waiting(demand.work));
 }
 
@@ -38,7 +38,7 @@ void Scheduler::on_ready(Connection& connection) {
 }
 
 void Scheduler::refuse_expired() {
-  while (const auto late = admission_.take_expired(runtime::current_instant())) {
+  while (const auto late = admission_.take_expired(io::current_instant())) {
     const auto connection = late->id.lock();
     if (connection) refuse_(*connection, too_many_waiting(late->demand.work));
   }
@@ -71,9 +71,8 @@ void Scheduler::run_slice() {
 /// after the request looks gone too, so it is served unless it has had time to give up.
 void Scheduler::run(const Queues::Waiting& waiting) {
   const auto connection = waiting.id.lock();
-  const bool may_skip =
-      waiting.demand.work != Work::release &&
-      runtime::current_instant() - waiting.since >= Connection::client_timeout_min;
+  const bool may_skip = waiting.demand.work != Work::release &&
+                        io::current_instant() - waiting.since >= Connection::client_timeout_min;
   if (connection && !(may_skip && connection->has_client_gone())) return connection->proceed();
   admission_.finish(waiting.demand);
   if (connection) refuse_(*connection, too_many_waiting(waiting.demand.work));

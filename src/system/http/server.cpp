@@ -89,7 +89,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   void start(Handler handler) override;
   void stop(std::chrono::milliseconds grace) override;
   void wake_streams() override { inbox_->wake_streams(); }
-  void use_tls(std::shared_ptr<runtime::TlsContext> tls) override {
+  void use_tls(std::shared_ptr<io::TlsContext> tls) override {
     asio::post(io_, [this, tls = std::move(tls)]() mutable { tls_ = std::move(tls); });
   }
   void disconnect_clients() override;
@@ -137,7 +137,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   std::chrono::milliseconds tick_interval_;
   Handler handler_;
   Policy policy_;
-  std::shared_ptr<runtime::TlsContext> tls_;
+  std::shared_ptr<io::TlsContext> tls_;
   asio::io_context io_{1};
   std::map<Listener, Entrance> entrances_;
   asio::steady_timer tick_timer_{io_};
@@ -209,7 +209,7 @@ std::expected<void, BindError> Server::Core::listen(const std::string& address) 
 }
 
 std::expected<void, BindError> Server::Core::listen_unix(const std::string& name, mode_t mode) {
-  auto socket = runtime::listen_unix(name, mode);
+  auto socket = io::listen_unix(name, mode);
   if (!socket && socket.error() == EADDRINUSE) {
     return std::unexpected(
         BindError{BindError::Kind::in_use,
@@ -279,11 +279,11 @@ void Server::Core::add_connection(Tcp::socket socket, Listener listener) {
   SystemError ignored;
   socket.set_option(Tcp::no_delay(true), ignored);
   // Otherwise a stream or a blocking query would outlast its client's host by many minutes.
-  constexpr runtime::KeepAlive client_keep_alive{
+  constexpr io::KeepAlive client_keep_alive{
       .idle_seconds = 30, .interval_seconds = 10, .count = 3, .unacknowledged_ms_max = 60'000};
-  if (listener == Listener::tcp) runtime::set_keep_alive(socket.native_handle(), client_keep_alive);
-  runtime::set_socket_option(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT,
-                             kernel_unsent_bytes);
+  if (listener == Listener::tcp) io::set_keep_alive(socket.native_handle(), client_keep_alive);
+  io::set_socket_option(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT,
+                        kernel_unsent_bytes);
   if (limits_.send_buffer_bytes > 0) {
     socket.set_option(asio::socket_base::send_buffer_size(limits_.send_buffer_bytes), ignored);
   }

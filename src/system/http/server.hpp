@@ -149,7 +149,7 @@ class Server {
   virtual void start(Handler handler) = 0;
 
   /// Connections that come from now on speak TLS, and are shown this.
-  virtual void use_tls(std::shared_ptr<runtime::TlsContext> tls) = 0;
+  virtual void use_tls(std::shared_ptr<io::TlsContext> tls) = 0;
   /// Ends all connections, so that clients are verified again. Answers under way are still sent.
   virtual void disconnect_clients() = 0;
 

@@ -52,7 +52,7 @@ class HttpTlsTest : public testing::Test {
     });
   }
   void show(const test::CertificateFiles& files, const std::string& client_authority = {}) {
-    const auto identity = runtime::make_server_identity(
+    const auto identity = io::make_server_identity(
         {.certificate = files.certificate, .key = files.key, .authorities = client_authority});
     ASSERT_TRUE(identity.has_value()) << identity.error().what;
     server_->use_tls(identity->context);

@@ -39,7 +39,7 @@ class HolderStream final : public http::StreamSource {
           ReleaseService{.holder = names_.holder, .may_return = has_begun_ && has_reader_},
           [](const auto&) {});
     } catch (...) {
-      runtime::report_exception("a service may stay registered");
+      io::report_exception("a service may stay registered");
     }
   }
 

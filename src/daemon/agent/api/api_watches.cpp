@@ -200,7 +200,7 @@ class SharedStream final : public http::StreamSource {
   void collect_due() {
     constexpr Duration sweep_interval = std::chrono::milliseconds(400);
     const std::set<std::uint64_t> woken = woken_->take();
-    const Instant now = runtime::current_instant();
+    const Instant now = io::current_instant();
     if (now >= sweep_at_ && (all_->stale->error() || !have_tokens_kept_scope())) {
       sweep_at_ = now + sweep_interval;
       for (const auto& [key, watch] : watches_) due_.push_back(key);
@@ -229,7 +229,7 @@ class SharedStream final : public http::StreamSource {
 
   /// Watches of services and events go on without a majority, but another agent may know more.
   void report_staleness(std::string& out) {
-    const Instant now = runtime::current_instant();
+    const Instant now = io::current_instant();
     if (now < stale_check_at_) return;
     stale_check_at_ = now + http::QuickHeartbeats::interval;
     if (const auto error = all_->stale->error_after_catching_up()) {

@@ -36,15 +36,15 @@ void post_witness_pipe(const WitnessRoutes& shared, Call& call) {
   if (call.is_refused) return;
   const auto show = [](const std::string& name) { return json_answer(api::WitnessPipe{name}); };
   call.context.run_later([pipes = shared.pipes, id, done = call.then(show)] {
-    done(pipes->make(id, runtime::current_instant()));
+    done(pipes->make(id, io::current_instant()));
   });
 }
 
 /// The peer may be only a relay, and a garbage collector may close a pipe. So it takes both.
 void watch_peer(const std::shared_ptr<WitnessPipes>& pipes, Call& call, Groups& groups,
                 const runtime::WitnessedRequest& request) {
-  const auto descriptors = std::make_shared<std::vector<runtime::UniqueFd>>(2);
-  descriptors->back() = runtime::open_peer(call.request.unix_socket);
+  const auto descriptors = std::make_shared<std::vector<io::UniqueFd>>(2);
+  descriptors->back() = io::open_peer(call.request.unix_socket);
   call.context.run_later([pipes, &groups, request, descriptors,
                           done = call.confirm(api::Registered{request.process})] {
     auto pipe = pipes->take(request.process);

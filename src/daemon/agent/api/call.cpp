@@ -52,7 +52,7 @@ void admit(Call& call, SignIn& sign_in, RouteScope scope, bool may_stream) {
 void Call::respond(http::Response response) const {
   if (is_refused) return;
   if (context.token_log != nullptr && response.status >= 400) {
-    context.token_log->on_response(request, *token, response, runtime::current_instant());
+    context.token_log->on_response(request, *token, response, io::current_instant());
   }
   responder.respond(std::move(response));
 }

@@ -67,7 +67,7 @@ class ShardMapHub::Feed : public std::enable_shared_from_this<Feed> {
 
  private:
   void ask_for_copy() {
-    next_ = std::make_shared<Frame>(Frame{changes_, runtime::current_instant()});
+    next_ = std::make_shared<Frame>(Frame{changes_, io::current_instant()});
     const auto put = [self = shared_from_this()](std::expected<ShardMap, Error> map) {
       const std::lock_guard lock(self->mutex_);
       self->copy_ = std::move(map);
@@ -135,7 +135,7 @@ class ShardMapHub::Source final : public SleepingSource {
 
   std::shared_ptr<Feed> feed_;
   std::uint64_t wanted_changes_ = feed_->changes();
-  Instant opened_at_ = runtime::current_instant();
+  Instant opened_at_ = io::current_instant();
   std::shared_ptr<const Frame> frame_;  // while it is being sent
   std::size_t sent_ = 0;
 };

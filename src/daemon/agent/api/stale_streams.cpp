@@ -37,7 +37,7 @@ class SourceUntilStale final : public http::StreamSource {
 }  // namespace
 
 std::optional<Error> StaleStreams::error() {
-  const Instant now = runtime::current_instant();
+  const Instant now = io::current_instant();
   if (groups_ == nullptr || now < next_check_.load()) return std::nullopt;
   const AgreementStatus status = groups_->status();
   if (member::is_too_stale_to_stream(status.stale_for)) {

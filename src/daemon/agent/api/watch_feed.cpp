@@ -36,7 +36,7 @@ std::string reset_frame(const Group& group) {
 void WatchFeed::put(Item item) {
   {
     const std::lock_guard lock(mutex_);
-    const Instant now = runtime::current_instant();
+    const Instant now = io::current_instant();
     if (inbox_.empty()) unread_since_ = now;
     if (inbox_.size() >= inbox_max || now - unread_since_ > lag_max) {
       inbox_.clear();
@@ -151,7 +151,7 @@ void WatchFeed::end_catching_up() {
 void WatchFeed::append(WatchFrame frame) {
   bytes_ += frame.text.size();
   *all_bytes_ += frame.text.size();
-  const Instant now = frame.added = runtime::current_instant();
+  const Instant now = frame.added = io::current_instant();
   frames_.push_back(std::move(frame));
   while (frames_.size() > frames_max || (bytes_ > frame_bytes_max && frames_.size() > 1) ||
          (*all_bytes_ > all_bytes_max && now - frames_.front().added > lag_max)) {

@@ -71,7 +71,7 @@ TEST_F(WatchTest, EndsWithTheReasonWhenTheAgentBecomesStale) {
   groups().state = {.stale_for = std::chrono::seconds(3), .trouble = "db2 and db3 are silent"};
 
   for (const Watcher& one : watchers) {
-    ASSERT_TRUE(runtime::eventually([&] { return !read(one).empty(); }));
+    ASSERT_TRUE(io::eventually([&] { return !read(one).empty(); }));
     EXPECT_TRUE(has_ended_);
     EXPECT_EQ(last_["reason"], "no-quorum");
     EXPECT_THAT(last_.value("message", ""), testing::EndsWith("db2 and db3 are silent"));

@@ -20,8 +20,8 @@ namespace {
 namespace fs = std::filesystem;
 
 /// The pipe's directory may be shared, so this follows no link and opens nothing but a pipe.
-runtime::UniqueFd open_named_pipe(const fs::path& path) {
-  runtime::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC));
+io::UniqueFd open_named_pipe(const fs::path& path) {
+  io::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC));
   struct stat file{};
   if (fd.is_open() && (::fstat(fd.get(), &file) != 0 || !S_ISFIFO(file.st_mode))) fd.reset();
   return fd;
@@ -31,7 +31,7 @@ runtime::UniqueFd open_named_pipe(const fs::path& path) {
 bool create_named_pipe(const fs::path& path, const fs::path& socket) {
   struct stat model{};
   if (::stat(socket.c_str(), &model) != 0 || ::mkfifo(path.c_str(), S_IRUSR) != 0) return false;
-  const runtime::UniqueFd fd = open_named_pipe(path);
+  const io::UniqueFd fd = open_named_pipe(path);
   return fd.is_open() && ::fchmod(fd.get(), model.st_mode & DEFFILEMODE) == 0;
 }
 
@@ -72,7 +72,7 @@ std::expected<std::string, Error> WitnessPipes::make(const std::string& offer, I
   return name;
 }
 
-std::expected<runtime::UniqueFd, Error> WitnessPipes::take(const std::string& offer) {
+std::expected<io::UniqueFd, Error> WitnessPipes::take(const std::string& offer) {
   const auto found = std::ranges::find(waiting_, offer, &Pipe::offer);
   if (found == waiting_.end()) {
     return std::unexpected(invalid_option(
@@ -80,7 +80,7 @@ std::expected<runtime::UniqueFd, Error> WitnessPipes::take(const std::string& of
         "none came with the request, and no pipe was asked for; a proxy before the agent's "
         "socket may have dropped them"));
   }
-  runtime::UniqueFd pipe = open_named_pipe(found->path);
+  io::UniqueFd pipe = open_named_pipe(found->path);
   ::unlink(found->path.c_str());
   waiting_.erase(found);
   char byte = 0;

@@ -36,7 +36,7 @@ class WitnessPipes {
   /// Returns the file's name, which others can see. So it does not reveal the offer's id.
   std::expected<std::string, Error> make(const std::string& offer, Instant now);
   /// Removes the file. Returns the reading end, from which the byte has been read.
-  std::expected<runtime::UniqueFd, Error> take(const std::string& offer);
+  std::expected<io::UniqueFd, Error> take(const std::string& offer);
 
  private:
   struct Pipe {

@@ -19,7 +19,7 @@ namespace rollcall::agent {
 namespace {
 
 namespace fs = std::filesystem;
-using runtime::UniqueFd;
+using io::UniqueFd;
 using testing::HasSubstr;
 
 class WitnessPipesTest : public testing::Test {
@@ -44,7 +44,7 @@ class WitnessPipesTest : public testing::Test {
   test::TempDirectory temporary_;
   fs::path directory_ = temporary_.path();
   fs::path socket_ = directory_ / "http.sock";
-  UniqueFd listener_ = runtime::listen_unix(socket_.string(), 0660).value();
+  UniqueFd listener_ = io::listen_unix(socket_.string(), 0660).value();
   std::optional<WitnessPipes> pipes_{socket_};
   Instant now_{};
 };

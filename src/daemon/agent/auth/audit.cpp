@@ -95,7 +95,7 @@ std::optional<LogLine> Audit::begin_line(AuditKind kind, const Token& token,
     const std::lock_guard lock(allowances_mutex_);
     if (allowances_.size() > remembered_max) allowances_.clear();
     Allowance& allowance = allowances_[{token.hash, kind}];
-    if (!allowance.limit.allow(runtime::current_instant())) {
+    if (!allowance.limit.allow(io::current_instant())) {
       ++allowance.omitted;
       return std::nullopt;
     }

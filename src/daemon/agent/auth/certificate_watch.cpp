@@ -22,7 +22,7 @@ constexpr auto warning_interval = std::chrono::hours(24);
 /// Why a file cannot even be looked into; empty: it can.
 std::string problem_of_file(const std::string& file) {
   // What is no file could keep its reader waiting.
-  const runtime::UniqueFd opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  const io::UniqueFd opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   struct stat status{};
   if (!opened.is_open() || ::fstat(opened.get(), &status) != 0) {
     return file + " cannot be read: " + std::strerror(errno) + "; name a file in PEM form";
@@ -53,8 +53,8 @@ std::optional<FieldProblem> problem_of_files(const Settings& settings) {
   return std::nullopt;
 }
 
-FieldProblem problem_of_content(const Settings& settings, const runtime::TlsProblem& problem) {
-  using About = runtime::TlsProblem::About;
+FieldProblem problem_of_content(const Settings& settings, const io::TlsProblem& problem) {
+  using About = io::TlsProblem::About;
   const std::string why = " (" + problem.what + ")";
   switch (problem.about) {
     case About::certificate:
@@ -77,7 +77,7 @@ FieldProblem problem_of_content(const Settings& settings, const runtime::TlsProb
 }
 
 std::optional<FieldProblem> problem_of_dates(const Settings& settings,
-                                             const runtime::TlsIdentity& identity,
+                                             const io::TlsIdentity& identity,
                                              std::chrono::system_clock::time_point now) {
   const std::string clock =
       "this machine's clock says " + time_text(now) + ", so correct it if that is wrong";
@@ -113,12 +113,12 @@ std::vector<FieldProblem> problems_of_certificate(const Settings& settings) {
   return problems;
 }
 
-std::expected<runtime::TlsIdentity, FieldProblem> read_certificate(
+std::expected<io::TlsIdentity, FieldProblem> read_certificate(
     const Settings& settings, std::chrono::system_clock::time_point now) {
   if (auto problem = problem_of_files(settings)) return std::unexpected(*std::move(problem));
-  auto identity = runtime::make_server_identity({.certificate = settings.http_cert_file,
-                                                 .key = settings.http_key_file,
-                                                 .authorities = settings.http_client_ca_file});
+  auto identity = io::make_server_identity({.certificate = settings.http_cert_file,
+                                            .key = settings.http_key_file,
+                                            .authorities = settings.http_client_ca_file});
   if (!identity) return std::unexpected(problem_of_content(settings, identity.error()));
   if (auto problem = problem_of_dates(settings, *identity, now)) {
     return std::unexpected(*std::move(problem));
@@ -126,8 +126,8 @@ std::expected<runtime::TlsIdentity, FieldProblem> read_certificate(
   return *std::move(identity);
 }
 
-CertificateWatch::CertificateWatch(Settings settings, const runtime::TlsIdentity& identity,
-                                   Show show, Say say)
+CertificateWatch::CertificateWatch(Settings settings, const io::TlsIdentity& identity, Show show,
+                                   Say say)
     : settings_(std::move(settings)),
       show_(std::move(show)),
       say_(std::move(say)),

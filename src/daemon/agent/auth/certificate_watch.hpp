@@ -24,7 +24,7 @@ namespace rollcall::agent {
 std::vector<FieldProblem> problems_of_certificate(const schema::Settings& settings);
 
 /// The files themselves, read and checked.
-std::expected<runtime::TlsIdentity, FieldProblem> read_certificate(
+std::expected<io::TlsIdentity, FieldProblem> read_certificate(
     const schema::Settings& settings, std::chrono::system_clock::time_point now);
 
 /// Reloads the certificate of the HTTP API when its files change. If the new files are invalid, the
@@ -39,13 +39,12 @@ class CertificateWatch {
   using WallTime = std::chrono::system_clock::time_point;
   /// Whether the file of the clients' authorities is another than in the context before.
   enum class Authorities : std::uint8_t { same, changed };
-  using Show = std::function<void(std::shared_ptr<runtime::TlsContext>, Authorities)>;
+  using Show = std::function<void(std::shared_ptr<io::TlsContext>, Authorities)>;
   using Say = std::function<void(LogLevel, const std::string&)>;
   static constexpr std::chrono::days warned_before{14};
 
   /// The identity was read from the files just now.
-  CertificateWatch(schema::Settings settings, const runtime::TlsIdentity& identity, Show show,
-                   Say say);
+  CertificateWatch(schema::Settings settings, const io::TlsIdentity& identity, Show show, Say say);
 
   /// To be called about once a second.
   void look(Clock::time_point now, WallTime wall_now);

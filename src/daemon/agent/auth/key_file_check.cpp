@@ -32,8 +32,8 @@ struct KeyFileCheck {
 Subscription answer_key_file_checks(const schema::Settings& settings, Agent& agent) {
   if (settings.key_file.empty()) return {};
   const KeyFileCheck check{.file = settings.key_file, .cluster = settings.cluster};
-  const auto reader = std::make_shared<runtime::Worker>("rollcall-keys", key_checks_waiting_max,
-                                                        runtime::Worker::AtEnd::abandon);
+  const auto reader = std::make_shared<io::Worker>("rollcall-keys", key_checks_waiting_max,
+                                                   io::Worker::AtEnd::abandon);
   return agent.answer_queries(
       key_file_query, [&agent, check, reader](const ReceivedQuery&, const AnswerQuery& answer) {
         agent.keys([check, reader, answer](const std::expected<KeyReport, Error>& report) {

@@ -40,7 +40,7 @@ namespace {
 std::vector<FieldProblem> problems_of_socket(const Settings& settings) {
   const std::string& path = settings.http_socket;
   if (path.starts_with('@') || path.starts_with("unix:") || path.contains(',') ||
-      path.size() > runtime::socket_name_bytes_max) {
+      path.size() > io::socket_name_bytes_max) {
     return {{"http-socket", "allowed: the path of a file, with at most 107 bytes and no comma"}};
   }
   if (path.empty() || !settings.http.empty()) return {};

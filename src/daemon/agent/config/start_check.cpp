@@ -28,9 +28,8 @@ constexpr std::chrono::seconds seed_time_max{3};
 
 /// Empty: something answers.
 std::string trouble_with(const Address& address) {
-  const runtime::RawAddress raw =
-      runtime::to_raw(address, address.is_v4() ? runtime::Family::v4 : runtime::Family::v6);
-  const runtime::UniqueFd fd(
+  const io::RawAddress raw = io::to_raw(address, address.is_v4() ? io::Family::v4 : io::Family::v6);
+  const io::UniqueFd fd(
       ::socket(address.is_v4() ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const timeval limit{.tv_sec = seed_time_max.count(), .tv_usec = 0};
   ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);  // of connect(), too

@@ -37,8 +37,7 @@ class EventHandlers::Runner {
   Runner& operator=(const Runner&) = delete;
 
   void start() {
-    thread_ =
-        runtime::Thread("rollcall-handle", runtime::Thread::helper_stack_bytes, [this] { run(); });
+    thread_ = io::Thread("rollcall-handle", io::Thread::helper_stack_bytes, [this] { run(); });
   }
   void wake() { signal(has_news_); }
   void stop() {
@@ -128,7 +127,7 @@ class EventHandlers::Runner {
   bool is_stopping_ = false;
 
   HandlerFeed::ChainId id_;
-  runtime::Thread thread_;
+  io::Thread thread_;
 };
 
 EventHandlers::EventHandlers(const schema::Settings& settings, HandlerHost host)
@@ -149,7 +148,7 @@ void EventHandlers::reload(const schema::Settings& settings) {
     set(chains_of(settings));
   } catch (const std::system_error&) {
     host_.warn("some new or changed handlers do not run until the next reload: " +
-               runtime::exception_error().message);
+               io::exception_error().message);
   }
 }
 

@@ -15,14 +15,14 @@
 
 namespace rollcall::agent {
 
-runtime::CommandPlan handler_command(const Handler& handler, HandlerInput input, Duration timeout) {
+io::CommandPlan handler_command(const Handler& handler, HandlerInput input, Duration timeout) {
   constexpr std::chrono::seconds grace{5};
   return {.line = handler.action,
           .timeout = timeout,
           .input = std::move(input.text),
           .variables = std::move(input.variables),
           .grace = grace,
-          .late_output = runtime::CommandPlan::LateOutput::discarded};
+          .late_output = io::CommandPlan::LateOutput::discarded};
 }
 
 std::string handler_warning(const Handler& handler, const std::string& what,
@@ -37,8 +37,8 @@ HandlerCaller::HandlerCaller(const std::atomic<Duration>& timeout)
 
 std::string HandlerCaller::call(const Handler& handler, HandlerInput input) {
   if (is_hook(handler.action)) return post(handler.action, std::move(input.text));
-  const runtime::CommandResult result =
-      runtime::run_command(handler_command(handler, std::move(input), timeout_), stop_.get());
+  const io::CommandResult result =
+      io::run_command(handler_command(handler, std::move(input), timeout_), stop_.get());
   if (result.exit_code == 0) return {};
   const std::string output = result.output.substr(0, result.output.find('\n'));
   return result.exit_code ? "exit code " + std::to_string(*result.exit_code) + ": " + output

@@ -32,7 +32,7 @@ struct HandlerInput {
 };
 
 /// How the command of any handler is run.
-runtime::CommandPlan handler_command(const Handler& handler, HandlerInput input, Duration timeout);
+io::CommandPlan handler_command(const Handler& handler, HandlerInput input, Duration timeout);
 
 /// "handler ON: 'COMMAND' WHAT: DETAIL", without the command's arguments.
 std::string handler_warning(const Handler& handler, const std::string& what,
@@ -59,9 +59,9 @@ class HandlerCaller {
 
   const std::atomic<Duration>& timeout_;
   std::atomic<bool> is_stopped_ = false;
-  runtime::UniqueFd stop_;  // readable after stop()
+  io::UniqueFd stop_;  // readable after stop()
   /// Abandoned at the end, because a silent name server would hold up the agent's exit.
-  runtime::Worker poster_{"rollcall-post", 1, runtime::Worker::AtEnd::abandon};
+  io::Worker poster_{"rollcall-post", 1, io::Worker::AtEnd::abandon};
 };
 
 }  // namespace rollcall::agent

@@ -36,7 +36,7 @@ std::string without_breaks(std::string text) {
   return text;
 }
 
-Answer answer_of_command(const runtime::CommandResult& result) {
+Answer answer_of_command(const io::CommandResult& result) {
   std::string output = without_breaks(result.output);
   if (result.exit_code == 0 &&
       result.output.size() > runtime::QueryHandlers::answer_bytes_max + 1) {
@@ -69,7 +69,7 @@ class QueryAnswerers::Answerer {
         owner_(owner),
         // A post may wait for a name server that is silent, which would hold up the agent's end.
         worker_("rollcall-answer", waiting_max,
-                posts() ? runtime::Worker::AtEnd::abandon : runtime::Worker::AtEnd::finish),
+                posts() ? io::Worker::AtEnd::abandon : io::Worker::AtEnd::finish),
         subscription_(owner.agent_.answer_queries(
             chain_.trigger.query, [this](const ReceivedQuery& query, const AnswerQuery& answer) {
               on_query(query, answer);
@@ -84,12 +84,11 @@ class QueryAnswerers::Answerer {
   }
 
   void on_query(const ReceivedQuery& query, const AnswerQuery& answer) {
-    const Instant end = runtime::current_instant() +
-                        std::min<Duration>(query.timeout, QueryAnswerers::call_time_max);
+    const Instant end =
+        io::current_instant() + std::min<Duration>(query.timeout, QueryAnswerers::call_time_max);
     const std::string url = posts() ? chain_.handlers.front().action : "";
     const bool is_taken = worker_.post([this, url, query, end, answer] {
-      const auto left =
-          std::chrono::ceil<std::chrono::milliseconds>(end - runtime::current_instant());
+      const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - io::current_instant());
       if (left <= Duration::zero()) {
         return answer(std::unexpected("its handler was busy with other queries"));
       }
@@ -122,13 +121,13 @@ class QueryAnswerers::Answerer {
 
   [[nodiscard]] Answer run(const Handler& handler, HandlerInput input, Duration timeout) const {
     if (has_stopped(stop_.get())) return std::unexpected("this agent is stopping");
-    runtime::CommandPlan plan = handler_command(handler, std::move(input), timeout);
+    io::CommandPlan plan = handler_command(handler, std::move(input), timeout);
     // Room for a final line break, and for one byte that shows an overflow.
     plan.output_max = runtime::QueryHandlers::answer_bytes_max + 2;
     if (chain_.format == HandlerFormat::json) {
-      plan.error_output = runtime::CommandPlan::ErrorOutput::separate;
+      plan.error_output = io::CommandPlan::ErrorOutput::separate;
     }
-    const runtime::CommandResult result = runtime::run_command(plan, stop_.get());
+    const io::CommandResult result = io::run_command(plan, stop_.get());
     if (result.exit_code == 0 && !result.error_output.empty()) {
       owner_.host_.warn(
           handler_warning(handler, "wrote to standard error", without_breaks(result.error_output)));
@@ -138,8 +137,8 @@ class QueryAnswerers::Answerer {
 
   HandlerChain chain_;
   const QueryAnswerers& owner_;
-  runtime::UniqueFd stop_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};  // readable after stop()
-  runtime::Worker worker_;
+  io::UniqueFd stop_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};  // readable after stop()
+  io::Worker worker_;
   Subscription subscription_;  // last: it uses all of the above
 };
 

@@ -182,7 +182,7 @@ class Process {
       if (now >= crash_at_) crash();
       if (now >= trim_at_) trim(now);
       agent_->tick(now);
-      if (is_first_process()) runtime::reap_inherited_children();
+      if (is_first_process()) io::reap_inherited_children();
       if (signal == SIGHUP) reload();
       if (is_end(signal)) return end(signal == SIGUSR2);
     }
@@ -357,7 +357,7 @@ int run(const std::vector<std::string>& arguments) {
     static_cast<void>(std::fputs(help_text().c_str(), stdout));
     return exit_done;
   }
-  runtime::abort_on_reported_exceptions();
+  io::abort_on_reported_exceptions();
   prefer_little_memory();
   allow_descriptors();
   std::optional<Daemon> daemon;
@@ -376,7 +376,7 @@ int run_agent(int argc, const char* const* argv) {
   try {
     return run(std::vector<std::string>(argv + std::min(argc, 1), argv + argc));
   } catch (const std::exception&) {
-    complain("agent: " + runtime::exception_error().message);
+    complain("agent: " + io::exception_error().message);
     return exit_refused;
   }
 }

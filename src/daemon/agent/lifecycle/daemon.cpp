@@ -44,7 +44,7 @@ int fork_failed() {
 }
 
 void redirect_to_null() {
-  const runtime::UniqueFd null(::open("/dev/null", O_RDWR | O_CLOEXEC));
+  const io::UniqueFd null(::open("/dev/null", O_RDWR | O_CLOEXEC));
   if (!null.is_open()) return;  // a host without it has what is written go where it went before
   for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     ::dup2(null.get(), standard);
@@ -63,8 +63,8 @@ std::string holder_text(int file) {
 std::expected<Daemon, int> Daemon::detach() {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return std::unexpected(fork_failed());
-  const runtime::UniqueFd reader(ends[0]);
-  runtime::UniqueFd writer(ends[1]);
+  const io::UniqueFd reader(ends[0]);
+  io::UniqueFd writer(ends[1]);
 
   const pid_t child = ::fork();
   if (child < 0) return std::unexpected(fork_failed());
@@ -96,7 +96,7 @@ void Daemon::report_failure(int exit_code) {
 }
 
 std::expected<PidFile, std::string> PidFile::create(const std::string& path) {
-  runtime::UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  io::UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (!file.is_open()) {
     return std::unexpected("cannot open " + path + ": " + std::strerror(errno) +
                            "; choose another --pid-file");
@@ -134,7 +134,7 @@ void notify_service_manager(const std::string& state) {
   std::memcpy(address.sun_path, path, length);
   if (path[0] == '@') address.sun_path[0] = '\0';
 
-  const runtime::UniqueFd socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const io::UniqueFd socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   if (!socket.is_open()) return;
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + length);
   const void* const where = &address;

@@ -26,8 +26,8 @@ class Daemon {
   void report_failure(int exit_code);
 
  private:
-  explicit Daemon(runtime::UniqueFd starter) : starter_(std::move(starter)) {}
-  runtime::UniqueFd starter_;
+  explicit Daemon(io::UniqueFd starter) : starter_(std::move(starter)) {}
+  io::UniqueFd starter_;
 };
 
 /// A file that holds the id of the process for as long as it runs, locked, so that one left over
@@ -42,11 +42,9 @@ class PidFile {
   ~PidFile();
 
  private:
-  PidFile(std::string path, runtime::UniqueFd file)
-      : path_(std::move(path)),
-        file_(std::move(file)) {}
+  PidFile(std::string path, io::UniqueFd file) : path_(std::move(path)), file_(std::move(file)) {}
   std::string path_;
-  runtime::UniqueFd file_;
+  io::UniqueFd file_;
 };
 
 /// Notifies the service manager that started this process, if there is one, for example with

@@ -91,7 +91,7 @@ class ManagerSocket {
   }
 
  private:
-  runtime::UniqueFd fd_;
+  io::UniqueFd fd_;
 };
 
 TEST(NotifyTest, ReachesASocketInTheFileSystem) {

@@ -87,7 +87,7 @@ void DiscoveryPorts::start_consul(const Host& host, const schema::Settings& sett
       if (refusal) {
         const SharedToken token =
             TokenGate::or_placeholder(tokens->token_of(request, now), request);
-        log.on_response(request, *token, *refusal, runtime::current_instant());
+        log.on_response(request, *token, *refusal, io::current_instant());
       }
       return refusal;
     };

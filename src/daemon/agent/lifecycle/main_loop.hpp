@@ -41,8 +41,8 @@ class MainLoop {
  private:
   std::vector<std::function<void()>> take_work();
 
-  runtime::UniqueFd signals_;
-  runtime::UniqueFd wake_;
+  io::UniqueFd signals_;
+  io::UniqueFd wake_;
   std::mutex mutex_;
   std::vector<std::function<void()>> work_;
 };

@@ -41,7 +41,7 @@ std::expected<AgreedFacts, Error> save_backup(const std::filesystem::path& file,
   }
   ByteVector contents(as_bytes(bytes).begin(), as_bytes(bytes).end());
   if (!backup->has_checksum) runtime::append_backup_checksum(contents);
-  if (auto written = runtime::write_durably(file, contents); !written) {
+  if (auto written = io::write_durably(file, contents); !written) {
     return std::unexpected(written.error());
   }
   return facts_of(backup->head, backup->registry);

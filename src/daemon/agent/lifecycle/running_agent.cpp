@@ -135,7 +135,7 @@ std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
   }
   auto ports = DiscoveryPorts::bind(config.settings, limits);
   if (!ports) return std::unexpected(port_failure(config, ports.error()));
-  std::optional<runtime::TlsIdentity> identity;
+  std::optional<io::TlsIdentity> identity;
   if (!config.settings.http_cert_file.empty()) {
     auto read = read_certificate(config.settings, std::chrono::system_clock::now());
     if (!read) return std::unexpected(usage_failure(config, read.error()));
@@ -214,7 +214,7 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
   router_->set_gate([this](const http::Request& request, http::Right needed) {
     auto refusal = sign_in_->objection(request, needed, Clock::now());
     if (refusal) {
-      token_log_.on_response(request, *client_of(request), *refusal, runtime::current_instant());
+      token_log_.on_response(request, *client_of(request), *refusal, io::current_instant());
     }
     return refusal;
   });
@@ -230,12 +230,12 @@ void RunningAgent::ask_for_tokens(const Settings& settings) {
       .transport = settings.http_cert_file.empty() ? Transport::plain : Transport::tls};
   if (!settings.data_dir.empty()) {
     const auto file = std::filesystem::path(settings.data_dir) / "sessions";
-    if (const auto kept = runtime::read_file(file, sessions_bytes_max)) {
+    if (const auto kept = io::read_file(file, sessions_bytes_max)) {
       setup.kept = as_text(*kept);
     }
     setup.save = [this, file](std::string text) {
       loop_.post([&log = log_, file, text = std::move(text)] {
-        const auto done = runtime::write_durably(file, as_bytes(text), runtime::Readers::owner);
+        const auto done = io::write_durably(file, as_bytes(text), io::Readers::owner);
         if (done) return;
         log.write(LogLevel::warn,
                   "browsers must sign in again after a restart: " + done.error().message);
@@ -250,7 +250,7 @@ SharedToken RunningAgent::client_of(const http::Request& request) {
   return TokenGate::or_placeholder(sign_in_->token_of(request, Clock::now()), request);
 }
 
-void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
+void RunningAgent::use_tls(const io::TlsIdentity& identity) {
   certificate_.emplace(
       config_.get()->settings, identity,
       [this](const auto& context, CertificateWatch::Authorities authorities) {

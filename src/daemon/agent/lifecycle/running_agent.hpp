@@ -112,7 +112,7 @@ class RunningAgent {
   void begin_to_answer();
   /// There may be news for those who wait for them.
   void wake_readers();
-  void use_tls(const runtime::TlsIdentity& identity);
+  void use_tls(const io::TlsIdentity& identity);
   void begin_event_log();
   void log_new_events();
   void log_event(const Event& event, std::string& lines);

@@ -143,10 +143,10 @@ AllowedLogs::Files AllowedLogs::list(const std::vector<std::string>& wanted,
 
 std::expected<OpenLog, std::string> AllowedLogs::open(const std::string& path) const {
   // Opened so, a pipe or device notices nothing.
-  const runtime::UniqueFd place(::open(path.c_str(), O_PATH | O_CLOEXEC));
-  if (!place.is_open()) return std::unexpected(runtime::os_text(errno));
+  const io::UniqueFd place(::open(path.c_str(), O_PATH | O_CLOEXEC));
+  if (!place.is_open()) return std::unexpected(io::os_text(errno));
   struct stat status{};
-  if (::fstat(place.get(), &status) != 0) return std::unexpected(runtime::os_text(errno));
+  if (::fstat(place.get(), &status) != 0) return std::unexpected(io::os_text(errno));
   if (!S_ISREG(status.st_mode)) return std::unexpected("is not a regular file");
   if (status.st_nlink == 0) return std::unexpected("was deleted");
   const std::string real = path_of(place.get());
@@ -155,8 +155,8 @@ std::expected<OpenLog, std::string> AllowedLogs::open(const std::string& path) c
                            ", which searchable-logs does not allow");
   }
   const std::string again = "/proc/self/fd/" + std::to_string(place.get());
-  runtime::UniqueFd fd(::open(again.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY));
-  if (!fd.is_open()) return std::unexpected(runtime::os_text(errno));
+  io::UniqueFd fd(::open(again.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY));
+  if (!fd.is_open()) return std::unexpected(io::os_text(errno));
   return OpenLog{.fd = std::move(fd),
                  .bytes = static_cast<std::uint64_t>(status.st_size),
                  .changed = LogTime(std::chrono::seconds(status.st_mtim.tv_sec + 1)),

@@ -21,7 +21,7 @@ using FileId = std::pair<std::uint64_t, std::uint64_t>;
 
 /// A file that may be read.
 struct OpenLog {
-  runtime::UniqueFd fd;
+  io::UniqueFd fd;
   std::uint64_t bytes = 0;  // when it was opened
   LogTime changed;
   FileId file;

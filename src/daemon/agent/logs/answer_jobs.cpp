@@ -147,14 +147,14 @@ std::unique_ptr<AnswerSource> AnswerJobs::start(Job job) {
     count->change.notify_all();
   };
   try {
-    runtime::Thread thread("rollcall-logs", job_stack_bytes, [parts, forget, job = std::move(job)] {
+    io::Thread thread("rollcall-logs", job_stack_bytes, [parts, forget, job = std::move(job)] {
       yield_to_the_protocol();
       parts->end(result_of(job, *parts));
       forget();
     });
     thread.detach();
   } catch (const std::system_error&) {
-    parts->end(std::unexpected(runtime::exception_error().message));
+    parts->end(std::unexpected(io::exception_error().message));
     forget();
   }
   return answer;

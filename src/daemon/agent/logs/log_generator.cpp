@@ -36,12 +36,12 @@ std::unexpected<std::string> failure(const std::string& path, std::string_view w
 }
 
 /// The file, empty, if it may be written.
-std::expected<runtime::UniqueFd, std::string> open_log(const std::string& path) {
+std::expected<io::UniqueFd, std::string> open_log(const std::string& path) {
   constexpr int flags = O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
-  runtime::UniqueFd fd(::open(path.c_str(), flags | O_CREAT | O_EXCL, log_mode));
+  io::UniqueFd fd(::open(path.c_str(), flags | O_CREAT | O_EXCL, log_mode));
   const bool is_new = fd.is_open();
   if (!is_new && errno == EEXIST) fd.reset(::open(path.c_str(), flags));
-  if (!fd.is_open()) return failure(path, runtime::os_text(errno));
+  if (!fd.is_open()) return failure(path, io::os_text(errno));
   if (::flock(fd.get(), LOCK_EX | LOCK_NB) != 0) return failure(path, "is being written already");
   struct stat status{};
   const bool is_plain =
@@ -51,7 +51,7 @@ std::expected<runtime::UniqueFd, std::string> open_log(const std::string& path) 
   if (!is_new && !is_ours) {
     return failure(path, "is there already and was not generated, so it was left as it is");
   }
-  if (::ftruncate(fd.get(), 0) != 0) return failure(path, runtime::os_text(errno));
+  if (::ftruncate(fd.get(), 0) != 0) return failure(path, io::os_text(errno));
   return fd;
 }
 
@@ -59,7 +59,7 @@ std::expected<runtime::UniqueFd, std::string> open_log(const std::string& path) 
 Done check_room(const std::string& directory, const std::string& path, std::uint64_t bytes) {
   struct statvfs disk{};
   if (::statvfs(directory.c_str(), &disk) != 0) {
-    return failure(directory, runtime::os_text(errno));
+    return failure(directory, io::os_text(errno));
   }
   constexpr std::uint64_t disk_block_bytes = 512;
   struct stat before{};
@@ -77,7 +77,7 @@ Done write_all(int fd, std::string_view text) {
   while (!text.empty()) {
     const auto bytes = ::write(fd, text.data(), text.size());
     if (bytes < 0 && errno == EINTR) continue;
-    if (bytes < 0) return std::unexpected(runtime::os_text(errno));
+    if (bytes < 0) return std::unexpected(io::os_text(errno));
     text.remove_prefix(static_cast<std::size_t>(bytes));
   }
   return {};

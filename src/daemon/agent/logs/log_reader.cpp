@@ -43,9 +43,7 @@ struct LogReader::Gzip {
   gzFile file;
 };
 
-LogReader::LogReader(runtime::UniqueFd fd, std::uint64_t bytes)
-    : fd_(std::move(fd)),
-      left_(bytes) {}
+LogReader::LogReader(io::UniqueFd fd, std::uint64_t bytes) : fd_(std::move(fd)), left_(bytes) {}
 LogReader::LogReader(LogReader&&) noexcept = default;
 LogReader::~LogReader() = default;
 
@@ -53,7 +51,7 @@ std::expected<LogReader, std::string> LogReader::create(OpenLog log) {
   static_cast<void>(::posix_fadvise(log.fd.get(), 0, 0, POSIX_FADV_SEQUENTIAL));
   std::array<char, 8> head{};
   const auto bytes = ::pread(log.fd.get(), head.data(), head.size(), 0);
-  if (bytes < 0) return std::unexpected(runtime::os_text(errno));
+  if (bytes < 0) return std::unexpected(io::os_text(errno));
   const std::string_view begin(head.data(), static_cast<std::size_t>(bytes));
   for (const Format& format : foreign_formats) {
     if (!begin.starts_with(format.first_bytes)) continue;
@@ -83,7 +81,7 @@ std::expected<std::size_t, std::string> LogReader::read(std::span<char> into) {
   const auto wanted = std::min<std::uint64_t>(left_, into.size());
   const auto bytes = ::read(fd_.get(), into.data(), wanted);
   if (bytes < 0 && errno == EINTR) return read(into);
-  if (bytes < 0) return std::unexpected(runtime::os_text(errno));
+  if (bytes < 0) return std::unexpected(io::os_text(errno));
   if (bytes == 0 && left_ > 0) {
     return std::unexpected("was truncated while it was searched, so its last lines are missing");
   }

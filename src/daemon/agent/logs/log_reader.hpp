@@ -30,9 +30,9 @@ class LogReader {
  private:
   struct Gzip;
 
-  LogReader(runtime::UniqueFd fd, std::uint64_t bytes);
+  LogReader(io::UniqueFd fd, std::uint64_t bytes);
 
-  runtime::UniqueFd fd_;
+  io::UniqueFd fd_;
   std::uint64_t left_ = 0;
   std::unique_ptr<Gzip> gzip_;  // null: the text is there as it is
 };

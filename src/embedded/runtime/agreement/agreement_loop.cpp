@@ -26,7 +26,7 @@ Instant until(Duration timeout, Instant now) {
 AgreementLoop::AgreementLoop(const AgreementSetup& setup)
     : room_(std::make_shared<Room>()),
       self_(setup.config.self),
-      agreement_(setup.config, current_instant()),
+      agreement_(setup.config, io::current_instant()),
       links_(room_->io, setup.links, *this),
       resolver_(room_->io),
       checks_(room_->io, resolver_, setup.seed, *this),
@@ -43,7 +43,7 @@ std::expected<void, Error> AgreementLoop::open(OpenEngine open_engine) {
   if (!engine) return std::unexpected(std::move(engine).error());
   open_engine_ = std::move(open_engine);
   engine_ = std::move(*engine);
-  board_.set_status(engine_->status(), current_instant());
+  board_.set_status(engine_->status(), io::current_instant());
   // Before anything else that the thread will find.
   boost::asio::post(room_->io, [this] {
     engine_->start();
@@ -54,14 +54,14 @@ std::expected<void, Error> AgreementLoop::open(OpenEngine open_engine) {
 
 void AgreementLoop::start(NodeHooks hooks) {
   hooks_ = std::move(hooks);
-  thread_ = Thread("rollcall-agree", Thread::user_stack_bytes,
-                   [room = room_, self = shared_from_this()]() mutable {
-                     is_member_thread = true;
-                     const std::stop_callback on_failure(room->fail_stop.token(),
-                                                         [&self] { self->on_exception(); });
-                     room->fail_stop.run(room->io);
-                     self.reset();
-                   });
+  thread_ = io::Thread("rollcall-agree", io::Thread::user_stack_bytes,
+                       [room = room_, self = shared_from_this()]() mutable {
+                         io::is_member_thread = true;
+                         const std::stop_callback on_failure(room->fail_stop.token(),
+                                                             [&self] { self->on_exception(); });
+                         room->fail_stop.run(room->io);
+                         self.reset();
+                       });
 }
 
 void AgreementLoop::close() {
@@ -168,13 +168,13 @@ void AgreementLoop::run_jobs() {
   bool is_first = true;
   for (const Priority priority : all_priorities) {
     if (!answers_.has_room(priority)) continue;
-    const Instant end = current_instant() + job_time_max;
+    const Instant end = io::current_instant() + job_time_max;
     while (const auto job = take_job(priority)) {
       if (std::exchange(is_first, false) && !is_stopped_ && !pacer_.has_published_open()) {
-        publish(current_instant());
+        publish(io::current_instant());
       }
       (*job)(is_stopped_ ? Standing::closed : Standing::open);
-      if (current_instant() >= end) break;
+      if (io::current_instant() >= end) break;
     }
   }
 }
@@ -261,7 +261,7 @@ void AgreementLoop::prepare_to_leave(consensus::Departure departure,
 
 void AgreementLoop::tell_leavers() {
   pacer_.hurry();
-  if (!fail_stop().error()) publish(current_instant());  // whether its vote was taken over
+  if (!fail_stop().error()) publish(io::current_instant());  // whether its vote was taken over
   for (const auto& done : std::exchange(leavers_, {})) done();
 }
 
@@ -286,7 +286,7 @@ void AgreementLoop::take_turn() {
   run_jobs();
   if (is_stopped_) return;
   for (int round = 0; wants_turn_ && round < rounds_max; ++round) take_round();
-  publish(current_instant());
+  publish(io::current_instant());
   arm_timer();
   has_turn_ = false;
   if (wants_turn_ || has_jobs()) want_turn();
@@ -301,10 +301,10 @@ void AgreementLoop::take_turn() {
 void AgreementLoop::give_answers(Duration time_max) {
   for (const Priority priority : all_priorities) {
     if (answers_.is_empty(priority)) continue;
-    const Instant end = current_instant() + time_max;
+    const Instant end = io::current_instant() + time_max;
     while (auto answer = answers_.pop(priority)) {
       std::visit([](auto& one) { one(); }, *answer);
-      if (current_instant() >= end) break;
+      if (io::current_instant() >= end) break;
     }
   }
 }
@@ -340,9 +340,9 @@ void AgreementLoop::arm_timer() {
   const Instant deadline = std::min(agreement_.next_deadline(), pacer_.due());
   // Firing early is harmless, and costs less than to set the timer anew, unless it is a wake-up
   // more.
-  if (armed_for_ <= deadline && deadline - armed_for_ < early_max) return;
+  if (armed_for_ <= deadline && deadline - armed_for_ < io::early_max) return;
   armed_for_ = deadline;
-  timer_.expires_at(to_steady(deadline));  // cancels the previous wait
+  timer_.expires_at(io::to_steady(deadline));  // cancels the previous wait
   timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
     if (error) return;
     if (const auto self = weak.lock()) self->on_timer();
@@ -373,7 +373,7 @@ void AgreementLoop::on_log(consensus::LogEvent event) {
 void AgreementLoop::send(const std::string& to, consensus::Frame frame) {
   if (is_stopped_) return;
   links_.send(to, frame);
-  if (const auto copy = detour_.copy_of(to, frame, current_instant())) {
+  if (const auto copy = detour_.copy_of(to, frame, io::current_instant())) {
     links_.send(copy->to, copy->frame);
   }
 }
@@ -384,7 +384,7 @@ void AgreementLoop::warn(std::string message) {
 }
 
 void AgreementLoop::warn_of_overload(const std::string& message) {
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   if (now < next_overload_warning_) return;
   next_overload_warning_ = now + consensus::Timing::warning_interval;
   warn("overloaded: " + message);
@@ -397,9 +397,9 @@ void AgreementLoop::on_links_full(std::size_t count) {
 
 void AgreementLoop::on_peer_frame(const std::string& from, consensus::Frame frame) {
   if (is_stopped_) return;
-  auto verdict = detour_.on_frame(from, std::move(frame), current_instant());
+  auto verdict = detour_.on_frame(from, std::move(frame), io::current_instant());
   if (auto* const here = std::get_if<member::Detour::Arrived>(&verdict)) {
-    incidents_.on_frame(here->from, from, current_instant());
+    incidents_.on_frame(here->from, from, io::current_instant());
     take_frame(here->from, std::move(here->frame));
   } else if (const auto* const onward = std::get_if<consensus::SendFrame>(&verdict)) {
     links_.send(onward->to, onward->frame);
@@ -413,7 +413,7 @@ void AgreementLoop::take_frame(const std::string& from, consensus::Frame frame) 
 }
 
 void AgreementLoop::on_peer_unreachable(const std::string& peer) {
-  detour_.on_unreachable(peer, current_instant());
+  detour_.on_unreachable(peer, io::current_instant());
   if (!is_stopped_) engine_->on_unreachable(peer);
 }
 
@@ -438,7 +438,7 @@ void AgreementLoop::submit(registry::Action action, Duration timeout, OnResult d
 
 void AgreementLoop::submit_join(registry::Join join, std::string_view token_name, Duration timeout,
                                 OnResult done) {
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   agreement_.set_wall_clock(now, std::chrono::system_clock::now());
   agreement_.set_origin(join, token_name, now);
   submit(std::move(join), timeout, std::move(done));

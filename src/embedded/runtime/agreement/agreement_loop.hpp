@@ -105,7 +105,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// After an exception on one of the member's threads: stops without waiting, and names no leader
   /// from now on. close() must still follow.
   void halt(const std::string& why);
-  [[nodiscard]] const FailStop& fail_stop() const { return room_->fail_stop; }
+  [[nodiscard]] const io::FailStop& fail_stop() const { return room_->fail_stop; }
   [[nodiscard]] bool is_current() const { return thread_.is_current(); }
 
   // --- from the node loop
@@ -196,7 +196,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
  private:
   struct Write {
     OnResult done;
-    Instant begun = current_instant();
+    Instant begun = io::current_instant();
   };
   /// As a std::function, it would cost each write an allocation.
   struct WriteAnswer {
@@ -211,7 +211,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
     boost::asio::io_context io{1};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{
         io.get_executor()};
-    FailStop fail_stop;
+    io::FailStop fail_stop;
   };
   template <class Answer>
   using Waiting = RecyclingMap<consensus::RequestToken, Answer>;
@@ -302,8 +302,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   std::string self_;
   GroupsBoard board_;
   NodeHooks hooks_;
-  FreezeGate gate_;
-  ForkMark fork_;
+  io::FreezeGate gate_;
+  io::ForkMark fork_;
   std::atomic<bool> is_frozen_ = false;
   std::atomic<bool> is_closing_ = false;
   std::atomic<bool> is_closed_ = false;  // close() was called
@@ -359,7 +359,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
 
-  Thread thread_;
+  io::Thread thread_;
 };
 
 /// Gives the agreement one input. What it asks for is done when the turn comes, after all other
@@ -368,7 +368,7 @@ template <class Input>
 void AgreementLoop::drive(Input input) {
   if (is_stopped_) return;
   pacer_.on_input();
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   input(now);
   note_changes(now);
   want_turn();

@@ -50,11 +50,12 @@ void AgreementLoop::leave_log(const consensus::Ended& ended) {
 
 std::string AgreementLoop::backup(Consistency consistency) const {
   const consensus::LogStatus current = engine_->status();
-  BackupHead head{
-      .cluster = setup_.cluster, .log = current.log, .taken = std::chrono::seconds(unix_seconds())};
+  BackupHead head{.cluster = setup_.cluster,
+                  .log = current.log,
+                  .taken = std::chrono::seconds(io::unix_seconds())};
   if (consistency == Consistency::local) {
     head.is_possibly_old = true;
-    const Instant now = current_instant();
+    const Instant now = io::current_instant();
     const Duration age = stale_for().value_or(now - front_.current_at().value_or(now));
     head.taken -= std::chrono::ceil<std::chrono::seconds>(age);
   }
@@ -108,7 +109,7 @@ void AgreementLoop::forget_log() {
   witness_.forget_all();
   copies_.outdate_all();
   setup_.config.session = {.high = random_seed(), .low = random_seed()};
-  agreement_ = consensus::Agreement(setup_.config, current_instant());
+  agreement_ = consensus::Agreement(setup_.config, io::current_instant());
   front_ = member::AgreementFront(agreement_, self_);
   front_.on_peers(peers_);
   board_.set_leader(std::nullopt);
@@ -121,7 +122,7 @@ void AgreementLoop::forget_log() {
 
 void AgreementLoop::open_next_log() {
   if (is_stopped_) return;
-  auto engine = or_error([this] { return open_engine_(room_->io, *this, ended_); });
+  auto engine = io::or_error([this] { return open_engine_(room_->io, *this, ended_); });
   if (!engine) {
     warn("this member does not take part in the agreement for now: " + engine.error().message);
     return call_later(try_again_after, [](AgreementLoop& loop) { loop.open_next_log(); });

@@ -96,7 +96,7 @@ void AgreementLoop::announce(const member::AgreementFront::News& news) {
 }
 
 consensus::LogStatus AgreementLoop::status() const {
-  return front_.status(engine_->status(), current_instant());
+  return front_.status(engine_->status(), io::current_instant());
 }
 
 std::optional<Duration> AgreementLoop::stale_for() const {
@@ -105,7 +105,7 @@ std::optional<Duration> AgreementLoop::stale_for() const {
 }
 
 std::optional<Error> AgreementLoop::stale_error() const {
-  if (is_stopped_ || !front_.is_stale(current_instant())) return std::nullopt;
+  if (is_stopped_ || !front_.is_stale(io::current_instant())) return std::nullopt;
   const consensus::LogStatus current = status();
   if (current.leader.empty()) return std::nullopt;
   return member::stale_error(to_text(current.trouble ? current.trouble : current.unready));
@@ -194,7 +194,7 @@ void AgreementLoop::answer(Waiting<Answer>& waiting, consensus::RequestToken tok
 void AgreementLoop::perform(consensus::Answered& effect) {
   const auto at = results_.find(effect.token);
   if (at == results_.end()) return;
-  if (effect.result) board_.add_write(current_instant() - at->second.begun);
+  if (effect.result) board_.add_write(io::current_instant() - at->second.begun);
   answers_.push(Priority::urgent,
                 WriteAnswer{std::move(at->second.done), std::move(effect.result)});
   results_.erase(at);

@@ -21,7 +21,7 @@ namespace rollcall::runtime {
 class ChangeSubscribers {
  public:
   using Change = std::shared_ptr<const ViewChange>;
-  using List = Subscribers<const Change&>;
+  using List = io::Subscribers<const Change&>;
 
   [[nodiscard]] Subscription subscribe(Groups::OnChange callback);
   [[nodiscard]] Subscription subscribe(const std::string& group, Groups::OnChange callback);

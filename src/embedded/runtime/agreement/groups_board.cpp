@@ -39,7 +39,7 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
     published = status_;
   }
   const auto stale_for =
-      member::staleness(published->status.stale_for, current_instant() - published->at);
+      member::staleness(published->status.stale_for, io::current_instant() - published->at);
   const std::string trouble = to_text(published->status.trouble);
   if (leader && consensus::may_name_leader(stale_for.value_or(Duration::zero()))) return *leader;
   if (leader) {
@@ -86,7 +86,7 @@ AgreementStatus GroupsBoard::status() const {
           .applied = status.applied,
           .voters = status.voters,
           .learners = status.learners,
-          .stale_for = member::staleness(status.stale_for, current_instant() - published->at),
+          .stale_for = member::staleness(status.stale_for, io::current_instant() - published->at),
           .trouble = to_text(status.trouble),
           .voters_in_memory = status.voters_in_memory,
           .voters_wanted = status.voters_wanted,

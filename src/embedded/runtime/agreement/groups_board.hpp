@@ -57,11 +57,11 @@ class GroupsBoard {
     incident_totals_ = totals;
   }
 
-  Subscribers<const member::Incident&> incidents;
+  io::Subscribers<const member::Incident&> incidents;
   ChangeSubscribers changes;
   PositionSubscribers positions;
-  Subscribers<const std::optional<ClusterLeader>&> leaders;
-  Subscribers<const member::GroupNote&> notes;
+  io::Subscribers<const std::optional<ClusterLeader>&> leaders;
+  io::Subscribers<const member::GroupNote&> notes;
 
  private:
   struct Published {

@@ -35,7 +35,7 @@ bool LeaseWitness::watch(const registry::MemberName& holder, const member::Proce
     watches_.erase(known);
   }
   // Pinned, then compared: the pid may have become another's.
-  UniqueFd fd = os::open_pidfd(process.pid);
+  io::UniqueFd fd = os::open_pidfd(process.pid);
   const auto local = local_process(process.pid);
   if (!local || !member::may_witness(process, *local)) return false;
   if (process.pid == ::getpid()) {

@@ -60,7 +60,8 @@ std::expected<std::vector<consensus::EndedLog>, Error> put_log_aside(
   const auto saved = read_backup(file);
   const std::uint64_t farthest = std::max(disk.index, left.index);
   if (!saved || saved->registry.index() < farthest) {
-    const auto written = write_durably(file, disk.index > left.index ? disk.backup : left.backup);
+    const auto written =
+        io::write_durably(file, disk.index > left.index ? disk.backup : left.backup);
     if (!written) return std::unexpected(written.error());
   }
   if (auto moved = move_aside(directory, left.log); !moved) return std::unexpected(moved.error());

@@ -96,7 +96,7 @@ OwnLeases::OwnLeases(const std::filesystem::path& directory) {
 
 void OwnLeases::read_earlier() {
   constexpr std::size_t line_bytes_max = 300;
-  const ByteVector bytes = read_file(file_, count_max * line_bytes_max).value_or(ByteVector());
+  const ByteVector bytes = io::read_file(file_, count_max * line_bytes_max).value_or(ByteVector());
   const std::string_view text = as_text(bytes);
   const std::string_view body = text.substr(text.find('\n') + 1);
   if (!text.starts_with(hex_text(hash_bytes(body)))) return;
@@ -122,7 +122,7 @@ void OwnLeases::note(const consensus::LogId& log, const Holders& holders) {
     lines << group << ' ' << id << ' ' << incarnation << '\n';
   }
   if (!note_) note_ = std::make_shared<File>(file_);
-  if (!writer_) writer_.emplace("rollcall-leases", 1, Worker::AtEnd::finish);
+  if (!writer_) writer_.emplace("rollcall-leases", 1, io::Worker::AtEnd::finish);
   if (lease::Tether* const tether = lease::Tether::if_created();
       tether != nullptr && !child_hook_) {
     child_hook_ = tether->before_each_child([file = note_] { file->withdraw(); });

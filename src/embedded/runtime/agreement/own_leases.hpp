@@ -53,7 +53,7 @@ class OwnLeases {
   Holders earlier_;
   std::shared_ptr<File> note_;  // from the first note until close()
   std::shared_ptr<void> child_hook_;
-  std::optional<Worker> writer_;
+  std::optional<io::Worker> writer_;
 };
 
 }  // namespace rollcall::runtime

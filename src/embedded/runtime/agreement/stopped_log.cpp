@@ -243,7 +243,8 @@ std::expected<void, Error> restore_log(const Backup& backup, const std::filesyst
 }
 
 std::chrono::seconds time_above(std::uint64_t token_floor) {
-  return std::chrono::seconds(std::max(unix_seconds(), token_floor / registry::renumber_step + 1));
+  return std::chrono::seconds(
+      std::max(io::unix_seconds(), token_floor / registry::renumber_step + 1));
 }
 
 }  // namespace rollcall::runtime

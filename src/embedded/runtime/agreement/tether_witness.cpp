@@ -25,7 +25,7 @@ int poll_events(int fd) {
   return ::poll(&polled, 1, 0) > 0 ? polled.revents : 0;
 }
 
-bool is_pipe(const UniqueFd& fd) {
+bool is_pipe(const io::UniqueFd& fd) {
   struct stat file{};
   return ::fstat(fd.get(), &file) == 0 && S_ISFIFO(file.st_mode);
 }
@@ -33,7 +33,7 @@ bool is_pipe(const UniqueFd& fd) {
 }  // namespace
 
 std::expected<void, Error> TetherWitness::add(const WitnessedRequest& request,
-                                              std::vector<UniqueFd> descriptors) {
+                                              std::vector<io::UniqueFd> descriptors) {
   const auto invalid = std::unexpected(invalid_option(
       "descriptors", "send a pipe and one or two pidfds with this request, by SCM_RIGHTS"));
   if (descriptors.size() <= process_place || descriptors.size() > init_place + 1) return invalid;
@@ -47,8 +47,8 @@ std::expected<void, Error> TetherWitness::add(const WitnessedRequest& request,
     return std::unexpected(Error{ErrorCode::overloaded,
                                  "the agent has too few file descriptors to watch more processes"});
   }
-  const auto process = std::make_shared<Process>(Process{.used_at = current_instant()});
-  for (UniqueFd& fd : descriptors) {
+  const auto process = std::make_shared<Process>(Process{.used_at = io::current_instant()});
+  for (io::UniqueFd& fd : descriptors) {
     boost::system::error_code refusal;
     if (process->descriptors.emplace_back(io_).assign(fd.get(), refusal)) return invalid;
     static_cast<void>(fd.release());
@@ -84,7 +84,7 @@ bool TetherWitness::watch(const registry::MemberName& holder, const WitnessedReq
     return false;
   }
   Process& process = *found->second;
-  process.used_at = current_instant();
+  process.used_at = io::current_instant();
   if (process.descriptors.empty()) {
     on_ended_({holder});  // it died while its request was under way
   } else {
@@ -113,7 +113,7 @@ void TetherWitness::on_exit(const ProcessPtr& process) {
 }
 
 void TetherWitness::on_work_ended(const ProcessPtr& process) {
-  process->used_at = current_instant();
+  process->used_at = io::current_instant();
   if (!process->holders.empty()) on_ended_(std::exchange(process->holders, {}));
   process->descriptors.clear();
 }
@@ -128,7 +128,7 @@ void TetherWitness::forget_ended(const registry::Registry& registry) {
   for (const auto& [id, process] : processes_) {
     std::erase_if(process->holders, [&](const auto& holder) { return registry.has_ended(holder); });
   }
-  std::erase_if(processes_, [now = current_instant()](const auto& one) {
+  std::erase_if(processes_, [now = io::current_instant()](const auto& one) {
     return one.second->holders.empty() && now - one.second->used_at > unused_max;
   });
 }

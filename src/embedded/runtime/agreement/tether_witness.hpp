@@ -52,7 +52,7 @@ class TetherWitness {
   /// request are watched at once, because the process may die before it renews them.
   /// Errors: invalid_option; overloaded.
   std::expected<void, Error> add(const WitnessedRequest& request,
-                                 std::vector<UniqueFd> descriptors);
+                                 std::vector<io::UniqueFd> descriptors);
   /// False if the process is unknown. The lease then waits for add() with this request's number.
   bool watch(const registry::MemberName& holder, const WitnessedRequest& request);
   /// Also forgets the processes that have had no lease for a while.

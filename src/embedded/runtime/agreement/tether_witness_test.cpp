@@ -24,8 +24,8 @@ class TetherWitnessTest : public testing::Test {
   void send_descriptors(std::uint64_t request) {
     std::array<int, 2> ends{};
     ASSERT_EQ(::pipe2(ends.data(), O_CLOEXEC), 0);
-    const UniqueFd writing_end(ends[1]);
-    std::vector<UniqueFd> descriptors;
+    const io::UniqueFd writing_end(ends[1]);
+    std::vector<io::UniqueFd> descriptors;
     descriptors.emplace_back(ends[0]);
     descriptors.push_back(os::open_pidfd(::getpid()));
     EXPECT_TRUE(

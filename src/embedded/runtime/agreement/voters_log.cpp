@@ -76,8 +76,8 @@ void VotersLogImpl::use_directory(OpenedDirectory opened) {
 template <class Input>
 void VotersLogImpl::drive(Input input) {
   if (!*alive_) return;
-  const Instant now = current_instant();
-  replica_.set_clock(unix_seconds(), now);
+  const Instant now = io::current_instant();
+  replica_.set_clock(io::unix_seconds(), now);
   if (!proposals_.empty()) {
     replica_.propose(proposals_, now, effects_);
     proposals_.clear();
@@ -98,7 +98,7 @@ void VotersLogImpl::perform_effects() {
 void VotersLogImpl::take_turn() {
   if (!proposals_.empty()) drive([](Instant) {});
   while (const auto result = disk_ ? disk_->next_result() : std::nullopt) on_result(*result);
-  if (std::exchange(is_due_, false) && current_instant() >= replica_.next_deadline()) {
+  if (std::exchange(is_due_, false) && io::current_instant() >= replica_.next_deadline()) {
     drive([this](Instant now) { replica_.on_deadline(now, effects_); });
   }
   // A follower keeps nothing in it.
@@ -147,7 +147,7 @@ void VotersLogImpl::read(consensus::ReadToken token) {
 }
 
 void VotersLogImpl::attend(consensus::Topic topic) {
-  if (replica_.attend(topic, current_instant())) on_due();
+  if (replica_.attend(topic, io::current_instant())) on_due();
 }
 
 /// A follower's host may not have been given the latest batch yet.
@@ -157,7 +157,7 @@ bool VotersLogImpl::is_catching_up(consensus::Topic topic) const {
 
 void VotersLogImpl::prepare_to_leave(consensus::Departure departure, std::function<void()> done) {
   when_left_ = std::move(done);
-  leaves_at_ = current_instant() + consensus::Timing::hand_over_time;
+  leaves_at_ = io::current_instant() + consensus::Timing::hand_over_time;
   drive([&](Instant now) { replica_.prepare_to_leave(now, effects_, departure); });
 }
 
@@ -172,7 +172,7 @@ void VotersLogImpl::want_voters(std::uint8_t wanted) {
 }
 
 void VotersLogImpl::finish_leaving() {
-  if (!when_left_ || (!replica_.has_handed_over() && current_instant() < leaves_at_)) return;
+  if (!when_left_ || (!replica_.has_handed_over() && io::current_instant() < leaves_at_)) return;
   leaves_at_ = never;
   std::exchange(when_left_, nullptr)();
 }
@@ -259,7 +259,7 @@ void VotersLogImpl::deliver() {
     host_.on_log(std::move(event));
   }
   if (!has_told_present_ && !is_reading_) {
-    has_told_present_ = replica_.status(current_instant()).stale_for < stale_forever;
+    has_told_present_ = replica_.status(io::current_instant()).stale_for < stale_forever;
   }
 }
 
@@ -277,7 +277,7 @@ bool VotersLogImpl::is_known(const LogEvent& event) {
 /// What follows waits until it is read.
 void VotersLogImpl::give_up(const raft::SnapshotMeta& snapshot) {
   is_reading_ = true;
-  held_since_ = std::min(held_since_, current_instant());
+  held_since_ = std::min(held_since_, io::current_instant());
   disk_->read(snapshot, [this, snapshot](std::expected<ByteVector, Error> data) {
     on_snapshot_read(snapshot, std::move(data));
   });
@@ -340,7 +340,7 @@ void VotersLogImpl::follow_no_more(const std::string& why) {
 }
 
 consensus::LogStatus VotersLogImpl::status() const {
-  consensus::LogStatus status = replica_.status(current_instant());
+  consensus::LogStatus status = replica_.status(io::current_instant());
   // The replica may have caught up while the host still waits for what it caught up with.
   if (!has_told_present_ && (is_reading_ || !pending_.empty())) status.stale_for = stale_forever;
   // A disk that refuses is why the rest goes wrong; a directory without a vote need not be.
@@ -356,7 +356,7 @@ consensus::LogStatus VotersLogImpl::status() const {
     status.unready = {disk_error, disk_->removed()};
   }
   if (held_since_ != never) {
-    status.stale_for = std::max(status.stale_for, current_instant() - held_since_);
+    status.stale_for = std::max(status.stale_for, io::current_instant() - held_since_);
     if (!status.unready && status.stale_for >= consensus::Timing::stale_max) {
       status.unready = {consensus::Reason::Kind::not_caught_up};
     }
@@ -377,13 +377,13 @@ LogEngine::Standing VotersLogImpl::standing() const {
 
 void VotersLogImpl::arm_timer() {
   const Instant due = std::min(replica_.next_deadline(), leaves_at_);
-  if (armed_for_ <= due && due - armed_for_ < early_max) return;
+  if (armed_for_ <= due && due - armed_for_ < io::early_max) return;
   armed_for_ = due;
   if (due == never) {
     timer_.cancel();
     return;
   }
-  timer_.expires_at(to_steady(due));
+  timer_.expires_at(io::to_steady(due));
   timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {
     if (!error && *alive) on_timer();
   });
@@ -392,7 +392,7 @@ void VotersLogImpl::arm_timer() {
 /// After a pause, what has arrived meanwhile comes before the deadline.
 void VotersLogImpl::on_timer() {
   // Cancelled too late, it is armed for never: nothing may be added to that.
-  const bool is_late = current_instant() - late_timer > armed_for_;
+  const bool is_late = io::current_instant() - late_timer > armed_for_;
   armed_for_ = never;
   if (!is_late) return on_due();
   asio::post(io_, [this, alive = alive_] {

@@ -42,8 +42,8 @@ VotersLogDisk::VotersLogDisk(asio::io_context& io, RaftStore store, const Voters
                                     : setup.directory / RaftStore::file_name),
       look_timer_(io),
       before_read_(setup.before_read),
-      disk_(std::make_unique<Worker>("rollcall-raft", disk_jobs_max, Worker::AtEnd::finish,
-                                     rethrow_on(io))) {
+      disk_(std::make_unique<io::Worker>("rollcall-raft", disk_jobs_max, io::Worker::AtEnd::finish,
+                                         io::rethrow_on(io))) {
   writer_ = std::make_shared<RaftWriter>(
       std::move(store), *disk_,
       on_io([this](std::uint64_t upto, const std::optional<Error>& error) {
@@ -247,10 +247,10 @@ void VotersLogDisk::take_snapshot(const raft::TakeSnapshot& take, const registry
   ROLLCALL_CHECK(!saving_);
   if (state == nullptr) return fail_snapshot();
   for (const registry::HistoryPage& page : std::exchange(refused_pages_, {})) store(page);
-  const Instant begun = current_instant();
+  const Instant begun = io::current_instant();
   saving_ = Saving{.meta = {.last = take.last, .membership = take.membership},
                    .image = state->image(),
-                   .begun = current_instant()};
+                   .begun = io::current_instant()};
   saving_->meta.size = saving_->image.size();
   figures_.is_under_way = true;
   figures_.serialising = saving_->begun - begun;
@@ -260,7 +260,7 @@ void VotersLogDisk::take_snapshot(const raft::TakeSnapshot& take, const registry
 /// One at a time, so that what else is to be written comes between.
 void VotersLogDisk::save_next_piece() {
   if (saving_->offset == saving_->meta.size) {
-    figures_.saving = current_instant() - saving_->begun;
+    figures_.saving = io::current_instant() - saving_->begun;
     figures_.bytes = saving_->meta.size;
     ++figures_.taken;
     figures_.is_under_way = false;

@@ -146,7 +146,7 @@ class VotersLogDisk {
   VotersLog::SnapshotFigures figures_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
-  std::unique_ptr<Worker> disk_;
+  std::unique_ptr<io::Worker> disk_;
 };
 
 }  // namespace rollcall::runtime

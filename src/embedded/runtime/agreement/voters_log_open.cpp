@@ -66,7 +66,7 @@ std::expected<consensus::Replica, consensus::raft::RestoreError> make_replica(
                      .kept_log = setup.kept_log,
                      .ended = opened.ended,
                      .has_left_a_log = !setup.ended.empty()});
-  return consensus::Replica::create(config, std::move(opened.stored), current_instant());
+  return consensus::Replica::create(config, std::move(opened.stored), io::current_instant());
 }
 
 }  // namespace

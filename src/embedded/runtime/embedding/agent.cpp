@@ -79,7 +79,7 @@ Error to_error(const gossip::CommandDone& done) {
 /// Without descriptors, every seed looks unknown or unreachable.
 Error join_error(const Error& error) {
   if (error.code != ErrorCode::join_failed) return error;
-  return runtime::descriptor_shortage().value_or(error);
+  return io::descriptor_shortage().value_or(error);
 }
 
 /// A command that the node has refused is an error, too.
@@ -114,8 +114,8 @@ void explain_force_leave(Error& error, const std::string& name, bool is_self) {
 
 std::expected<Agent, Error> Agent::create(Options options) {
   // Otherwise a file that cannot be opened could pass for a damaged one.
-  if (auto shortage = runtime::descriptor_shortage()) return std::unexpected(*std::move(shortage));
-  auto impl = runtime::or_error([&] { return Impl::create(std::move(options)); });
+  if (auto shortage = io::descriptor_shortage()) return std::unexpected(*std::move(shortage));
+  auto impl = io::or_error([&] { return Impl::create(std::move(options)); });
   if (!impl) return std::unexpected(impl.error());
   return Agent(std::move(*impl));
 }
@@ -148,7 +148,7 @@ void Agent::join(const std::vector<std::string>& seeds, JoinCallback done) {
 void Agent::Impl::leave(consensus::Departure departure, DoneCallback done) {
   if (is_closed() || !agreement_) return command(gossip::LeaveCommand{}, std::move(done));
   agreement_->prepare_to_leave(departure, [loop = loop_, node_loop = node_loop_,
-                                           done = runtime::always_answered(std::move(done))] {
+                                           done = io::always_answered(std::move(done))] {
     give(*node_loop, gossip::LeaveCommand{}, done);
   });
 }
@@ -184,7 +184,7 @@ void Agent::change_settings(const SettingsChange& change, SettingsScope scope,
 void Agent::unsteady(UnsteadyCallback done) const {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
   impl_->node_loop().inspect(
-      [done = runtime::always_answered(std::move(done))](const member::LocalMember* local) {
+      [done = io::always_answered(std::move(done))](const member::LocalMember* local) {
         if (local == nullptr) return done(std::unexpected(closed_error()));
         done(runtime::steadiness_of_members(local->node(), runtime::read_clocks()));
       });
@@ -193,7 +193,7 @@ void Agent::unsteady(UnsteadyCallback done) const {
 void Agent::keys(KeysCallback done) const {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
   impl_->node_loop().inspect(
-      [done = runtime::always_answered(std::move(done))](const member::LocalMember* local) {
+      [done = io::always_answered(std::move(done))](const member::LocalMember* local) {
         done(local == nullptr ? std::unexpected(closed_error()) : local->key_report());
       });
 }
@@ -221,7 +221,7 @@ void Agent::change_services(const ServiceChange& change, DoneCallback done) {
 void Agent::drains(DrainsCallback done) const {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
   impl_->node_loop().inspect(
-      [done = runtime::always_answered(std::move(done))](const member::LocalMember* local) {
+      [done = io::always_answered(std::move(done))](const member::LocalMember* local) {
         local == nullptr ? done(std::unexpected(closed_error())) : done(local->drains());
       });
 }
@@ -253,7 +253,7 @@ void Agent::set_faults(const FaultPlan& plan, DoneCallback done) {
   auto checked = runtime::check_faults(plan, impl_->board()->members());
   if (!checked) return done(std::unexpected(std::move(checked).error()));
   impl_->node_loop().set_faults(std::move(*checked),
-                                [done = runtime::always_answered(std::move(done))](bool is_open) {
+                                [done = io::always_answered(std::move(done))](bool is_open) {
                                   if (!is_open) return done(std::unexpected(closed_error()));
                                   done({});
                                 });
@@ -347,7 +347,7 @@ Status Agent::status() const {
 
 FaultsInForce Agent::faults() const {
   const runtime::FaultReport report = impl_->board()->faults();
-  const Instant now = runtime::current_instant();
+  const Instant now = io::current_instant();
   const auto left = [now](Instant ends) -> std::optional<Duration> {
     if (ends == never) return std::nullopt;
     return std::max(ends - now, Duration::zero());

@@ -36,7 +36,7 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.config.never_votes = agreement.vote == VotePolicy::never;
   setup.config.is_preferred = agreement.vote == VotePolicy::prefer;
   setup.config.seed = random_seed();
-  setup.config.unix_seconds = unix_seconds();
+  setup.config.unix_seconds = io::unix_seconds();
   setup.config.voters_wanted = agreement.voters;
   setup.config.timing.voter_replace_after = agreement.voter_replace_after;
   setup.cluster = options.cluster;
@@ -46,7 +46,7 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   return setup;
 }
 
-AgreementSetup agreement_setup(const Options& options, const LocalEnd& from, Prng& prng) {
+AgreementSetup agreement_setup(const Options& options, const io::LocalEnd& from, Prng& prng) {
   AgreementSetup setup;
   setup.config.self = options.name;
   setup.config.cluster = agreed_cluster_id(options.cluster);
@@ -107,7 +107,7 @@ std::optional<Error> check_agreement(const AgreementOptions& options) {
 }
 
 std::expected<std::shared_ptr<AgreementLoop>, Error> open_agreement(
-    const Options& options, const consensus::LogId& kept_log, const LocalEnd& from,
+    const Options& options, const consensus::LogId& kept_log, const io::LocalEnd& from,
     std::shared_ptr<KeysInForce> keys, StreamIdentity identity) {
   Prng prng(random_seed());
   AgreementSetup setup = agreement_setup(options, from, prng);

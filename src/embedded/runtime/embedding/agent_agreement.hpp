@@ -22,7 +22,7 @@ std::optional<Error> check_agreement(const AgreementOptions& options);
 /// member is; `kept_log` is Store::log().
 /// Errors: storage, or invalid_option with the field. Nothing was started.
 std::expected<std::shared_ptr<AgreementLoop>, Error> open_agreement(
-    const Options& options, const consensus::LogId& kept_log, const LocalEnd& from,
+    const Options& options, const consensus::LogId& kept_log, const io::LocalEnd& from,
     std::shared_ptr<KeysInForce> keys, StreamIdentity identity);
 
 /// What each is told of the other's matters. A loop may end before the other.

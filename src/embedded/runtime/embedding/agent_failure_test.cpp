@@ -33,12 +33,12 @@ class AgentFailureTest : public GroupsTest {
 };
 
 TEST_F(AgentFailureTest, RefusesRequestsAndNamesNoLeader) {
-  ASSERT_TRUE(eventually([&] { return agent_.groups()->leader().has_value(); }));
+  ASSERT_TRUE(io::eventually([&] { return agent_.groups()->leader().has_value(); }));
   ASSERT_FALSE(agent_.failure());
 
   fail_loop();
 
-  ASSERT_TRUE(eventually([&] { return !agent_.group("cluster"); }));
+  ASSERT_TRUE(io::eventually([&] { return !agent_.group("cluster"); }));
   EXPECT_EQ(agent_.failure().value_or(Error()).message,
             "this member has stopped: this process is out of memory");
   EXPECT_FALSE(agent_.groups()->leader());
@@ -58,7 +58,7 @@ TEST_F(AgentFailureTest, LooksLikeACrashToOthersAndEndsPendingRequests) {
   fail_loop();
 
   EXPECT_FALSE(has_succeeded.get_future().get());
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const MemberList list = other.members();
     return list.find("a"_host) != nullptr && list.find("a"_host)->state == MemberState::failed;
   }));
@@ -68,11 +68,11 @@ TEST_F(AgentFailureTest, CanBeReplacedWithItsDataAfterAnExceptionOnTheDiskThread
   ASSERT_TRUE(agent_.join_group("jobs", client("x"_id, 1h)));
 
   ASSERT_TRUE(loop_->impl().disk().post(&run_out_of_memory));
-  ASSERT_TRUE(eventually([&] { return agent_.failure().has_value(); }));
+  ASSERT_TRUE(io::eventually([&] { return agent_.failure().has_value(); }));
   agent_.close();
 
   const Agent again = start(voter("a"_host));
-  EXPECT_TRUE(eventually([&] { return members(again, "jobs") == Names{"x"_id}; }));
+  EXPECT_TRUE(io::eventually([&] { return members(again, "jobs") == Names{"x"_id}; }));
 }
 
 TEST_F(GroupsTest, AnExceptionInTheAgreementEndsTheRequestsOfItsTurnAndLaterOnes) {

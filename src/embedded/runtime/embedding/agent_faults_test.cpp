@@ -29,7 +29,7 @@ class AgentFaultsTest : public testing::Test {
       EXPECT_TRUE(agent) << agent.error().message;
       agents_.push_back(std::move(*agent));
     }
-    EXPECT_TRUE(eventually([this] { return all_see_all(); }));
+    EXPECT_TRUE(io::eventually([this] { return all_see_all(); }));
   }
 
   [[nodiscard]] static bool lists(const Agent& agent, const std::string& name, MemberState state) {
@@ -86,13 +86,13 @@ TEST_F(AgentFaultsTest, APartitionHoldsAndHealsByItself) {
                                     {.peer = agents_[1].address(), .cut = true}}});
   }
 
-  ASSERT_TRUE(eventually([this] {
+  ASSERT_TRUE(io::eventually([this] {
     return lists(agents_[0], "c"_host, MemberState::failed) &&
            lists(agents_[1], "d"_host, MemberState::failed) &&
            lists(agents_[2], "a"_host, MemberState::failed) &&
            lists(agents_[3], "b"_host, MemberState::failed);
   }));
-  EXPECT_TRUE(eventually([this] {
+  EXPECT_TRUE(io::eventually([this] {
     return lists(agents_[0], "b"_host, MemberState::alive) &&
            lists(agents_[3], "c"_host, MemberState::alive);
   }));
@@ -101,7 +101,7 @@ TEST_F(AgentFaultsTest, APartitionHoldsAndHealsByItself) {
   EXPECT_EQ(agents_[0].faults().faults.front().address, agents_[2].address());
 
   for (Agent& agent : agents_) set(agent, {});
-  EXPECT_TRUE(eventually([this] { return all_see_all(); }));
+  EXPECT_TRUE(io::eventually([this] { return all_see_all(); }));
 }
 
 TEST_F(AgentFaultsTest, EveryChangeIsAWarning) {
@@ -109,8 +109,8 @@ TEST_F(AgentFaultsTest, EveryChangeIsAWarning) {
   EXPECT_EQ(count(agents_[0], EventType::protocol_warning,
                   "injected faults are active: drop 10% to and from <b> for 50ms"_named),
             1U);
-  EXPECT_TRUE(eventually([this] { return agents_[0].status().faults == 0; }));
-  EXPECT_TRUE(eventually(
+  EXPECT_TRUE(io::eventually([this] { return agents_[0].status().faults == 0; }));
+  EXPECT_TRUE(io::eventually(
       [this] { return count(agents_[0], EventType::protocol_warning, "expired: drop 10%") == 1; }));
   EXPECT_TRUE(agents_[0].faults().faults.empty());
 
@@ -131,11 +131,11 @@ TEST_F(AgentFaultsTest, AFrozenMemberDoesNothingUntilItIsReleased) {
   EXPECT_EQ(left.error().code, ErrorCode::frozen);
   ASSERT_FALSE(changed);
   EXPECT_EQ(changed.error().code, ErrorCode::frozen);
-  ASSERT_TRUE(eventually([this] { return lists(agents_[0], "c"_host, MemberState::failed); }));
+  ASSERT_TRUE(io::eventually([this] { return lists(agents_[0], "c"_host, MemberState::failed); }));
   EXPECT_EQ(agents_[2].status().datagrams_sent, sent);
 
   set(agents_[2], {});
-  EXPECT_TRUE(eventually([this] { return all_see_all(); }));
+  EXPECT_TRUE(io::eventually([this] { return all_see_all(); }));
   EXPECT_EQ(agents_[2].settings()->version.number, 0U) << "what was refused does not come later";
   EXPECT_TRUE(agents_[2].leave());
 }
@@ -145,10 +145,10 @@ TEST_F(AgentFaultsTest, WhatBecomesOfAFrozenMembersServicesIsToldLater) {
   set(agents_[2], {.freeze = Freeze{}});
   EXPECT_EQ(agents_[2].register_service({.name = "web"}).error().code, ErrorCode::frozen);
   // By then the job's time is over, too.
-  ASSERT_TRUE(eventually([this] { return lists(agents_[0], "c"_host, MemberState::failed); }));
+  ASSERT_TRUE(io::eventually([this] { return lists(agents_[0], "c"_host, MemberState::failed); }));
 
   set(agents_[2], {});
-  EXPECT_TRUE(eventually([this] {
+  EXPECT_TRUE(io::eventually([this] {
     const MemberList members = agents_[0].members();
     const Member* const thawed = members.find("c"_host);
     return thawed != nullptr && thawed->services.size() == 1 &&
@@ -168,7 +168,7 @@ TEST_F(AgentFaultsTest, OneRuleDropsDelaysDuplicatesAndReorders) {
   set(agents_[0],
       {.faults = {{.drop = 0.3, .delay = 5ms, .jitter = 10ms, .duplicate = 0.3, .reorder = 0.3}}});
 
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const FaultCounts counts = agents_[0].faults().counts;
     return counts.dropped > 0 && counts.delayed > 0 && counts.duplicated > 0 &&
            counts.reordered > 0;

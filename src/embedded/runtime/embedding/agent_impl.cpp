@@ -144,8 +144,8 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
 
   auto loop = checked->options.loop ? checked->options.loop : std::make_shared<Loop>();
   if (auto error = loop->impl().fail_stop().error()) return std::unexpected(*std::move(error));
-  auto impl = runtime::owned_by_this_process(new Impl(std::move(loop), std::move(checked->options),
-                                                      std::move(setup), std::move(agreement)));
+  auto impl = io::owned_by_this_process(new Impl(std::move(loop), std::move(checked->options),
+                                                 std::move(setup), std::move(agreement)));
   impl->start();
   return impl;
 }
@@ -206,7 +206,7 @@ void Agent::Impl::halt() noexcept {
     }
     if (agreement_) agreement_->halt(failure().value_or(closed_error()).message);
   } catch (...) {
-    runtime::report_exception("this member could not stop completely");
+    io::report_exception("this member could not stop completely");
   }
 }
 

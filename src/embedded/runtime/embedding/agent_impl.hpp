@@ -72,7 +72,7 @@ class Agent::Impl {
   runtime::MemoryVoterWarning memory_voter_warning_;
   runtime::Dispatcher dispatcher_;
   std::atomic<bool> is_closed_ = false;
-  runtime::ForkMark fork_;
+  io::ForkMark fork_;
   std::stop_source closing_;
   // Last: they use the others.
   std::optional<std::stop_callback<std::function<void()>>> on_loop_failure_;

@@ -39,14 +39,13 @@ std::string why_agent_is_not_ready(const Agent& agent) {
 
 void report_instances(runtime::NoticeBoard& board, const std::string& service,
                       const OnInstances& callback, const std::stop_token& stop) {
-  runtime::Wakeup news;
+  io::Wakeup news;
   const Subscription waker = board.events().on_append([&news] { news.notify(); });
   const auto read = [&]() -> std::optional<ServiceInstances> {
     if (!board.knows_services()) return std::nullopt;
     return runtime::usable_instances(board.members(), service);
   };
-  runtime::StateReader<ServiceInstances> reader(read,
-                                                [&](const auto& latest) { callback(latest); });
+  io::StateReader<ServiceInstances> reader(read, [&](const auto& latest) { callback(latest); });
   for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
     reader.on_change();
     reader.deliver();
@@ -57,19 +56,18 @@ void report_instances(runtime::NoticeBoard& board, const std::string& service,
 void report_events(runtime::EventLog& log, std::uint64_t& since,
                    const std::function<void(const Event&)>& callback, const std::stop_token& stop) {
   constexpr std::size_t batch_max = 256;
-  runtime::Wakeup news;
+  io::Wakeup news;
   const Subscription waker = log.on_append([&news] { news.notify(); });
   while (!stop.stop_requested()) {
     const EventBatch batch = log.since(since, batch_max);
     if (batch.events.empty()) news.wait(stop, watch_interval);
     for (const auto& event : batch.events) {
       if (event->index != since + 1) {
-        runtime::call_shielded(callback,
-                               runtime::Dispatcher::lost_events(since + 1, event->index - 1));
+        io::call_shielded(callback, runtime::Dispatcher::lost_events(since + 1, event->index - 1));
       }
       if (stop.stop_requested()) return;
       since = event->index;
-      runtime::call_shielded(callback, *event);
+      io::call_shielded(callback, *event);
     }
   }
 }
@@ -113,8 +111,8 @@ auto group_watch(std::shared_ptr<runtime::AgreementLoop> loop, const std::string
       auto state = read(groups, name);
       return state ? std::optional(*std::move(state)) : std::nullopt;
     };
-    runtime::StateReader<State> reader(read_now, [&](const auto& latest) { callback(latest); });
-    runtime::Wakeup news;
+    io::StateReader<State> reader(read_now, [&](const auto& latest) { callback(latest); });
+    io::Wakeup news;
     const Subscription waker = groups.on_change_of(name, [&](const auto&) {
       reader.on_change();
       news.notify();
@@ -147,7 +145,7 @@ std::expected<void, Error> Agent::bootstrap(std::chrono::nanoseconds timeout) {
 
 std::expected<void, Error> Agent::wait_until_ready(std::chrono::nanoseconds timeout) {
   std::string why;
-  runtime::poll_until(impl_->closing(), timeout, [&] {
+  io::poll_until(impl_->closing(), timeout, [&] {
     if (impl_->is_closed()) return true;
     why = why_agent_is_not_ready(*this);
     return why.empty() || !impl_->may_wait();
@@ -160,9 +158,8 @@ std::expected<void, Error> Agent::wait_until_ready(std::chrono::nanoseconds time
 std::expected<ServiceInstances, Error> Agent::lookup(const std::string& service) const {
   constexpr std::chrono::seconds patience{3};
   if (auto error = service_name_error(service)) return std::unexpected(*std::move(error));
-  runtime::poll_until(impl_->closing(), patience, [this] {
-    return impl_->is_closed() || knows_services() || !impl_->may_wait();
-  });
+  io::poll_until(impl_->closing(), patience,
+                 [this] { return impl_->is_closed() || knows_services() || !impl_->may_wait(); });
   if (impl_->is_closed()) return std::unexpected(closed_error());
   if (knows_services()) return runtime::usable_instances(members(), service);
   return std::unexpected(Error{ErrorCode::not_ready, member::why_services_wait(false, true)});
@@ -171,11 +168,10 @@ std::expected<ServiceInstances, Error> Agent::lookup(const std::string& service)
 std::expected<Subscription, Error> Agent::watch(const std::string& service, OnInstances callback) {
   if (impl_->is_closed()) return std::unexpected(closed_error());
   if (auto error = service_name_error(service)) return std::unexpected(*std::move(error));
-  return runtime::in_background(
-      impl_->closing(),
-      [board = impl_->board(), service, callback = std::move(callback)](const auto& stop) {
-        report_instances(*board, service, callback, stop);
-      });
+  return io::in_background(impl_->closing(), [board = impl_->board(), service,
+                                              callback = std::move(callback)](const auto& stop) {
+    report_instances(*board, service, callback, stop);
+  });
 }
 
 std::expected<Subscription, Error> Agent::watch_events(std::optional<std::uint64_t> since,
@@ -185,17 +181,17 @@ std::expected<Subscription, Error> Agent::watch_events(std::optional<std::uint64
   const std::uint64_t newest = log->newest();
   // An index from the future is one from before a restart.
   std::uint64_t from = since > newest ? 0 : since.value_or(newest);
-  return runtime::in_background(
-      impl_->closing(), [log, from, callback = std::move(callback)](const auto& stop) mutable {
-        report_events(*log, from, callback, stop);
-      });
+  return io::in_background(impl_->closing(),
+                           [log, from, callback = std::move(callback)](const auto& stop) mutable {
+                             report_events(*log, from, callback, stop);
+                           });
 }
 
 std::expected<Subscription, Error> Agent::watch_group(const std::string& name, OnGroup callback) {
   if (impl_->is_closed()) return std::unexpected(closed_error());
   if (groups() == nullptr) return std::unexpected(without_agreement());
   if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
-  return runtime::in_background(
+  return io::in_background(
       impl_->closing(), group_watch(impl_->agreement(), name, watched_group, std::move(callback)));
 }
 
@@ -258,9 +254,8 @@ std::expected<Subscription, Error> Agent::watch_shards(const std::string& group,
   if (impl_->is_closed()) return std::unexpected(closed_error());
   if (groups() == nullptr) return std::unexpected(without_agreement());
   if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));
-  return runtime::in_background(
-      impl_->closing(),
-      group_watch(impl_->agreement(), group, watched_shard_map, std::move(callback)));
+  return io::in_background(impl_->closing(), group_watch(impl_->agreement(), group,
+                                                         watched_shard_map, std::move(callback)));
 }
 
 }  // namespace rollcall

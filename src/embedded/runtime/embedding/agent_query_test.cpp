@@ -43,7 +43,7 @@ class AgentQueryTest : public testing::Test {
       EXPECT_TRUE(agent) << agent.error().message;
       agents_.push_back(std::move(*agent));
     }
-    EXPECT_TRUE(eventually([this] {
+    EXPECT_TRUE(io::eventually([this] {
       return std::ranges::all_of(agents_, [](const Agent& agent) {
         return agent.members().count(MemberState::alive) == 3;
       });
@@ -115,7 +115,7 @@ TEST_F(AgentQueryTest, AnAskerLearnsWhenAProcessEnds) {
                      if (answer.state != AnswerState::heard) return ended.set_value(answer);
                      is_heard = true;
                    }});
-  ASSERT_TRUE(eventually([&] { return is_heard.load(); }));
+  ASSERT_TRUE(io::eventually([&] { return is_heard.load(); }));
   EXPECT_THAT(ask({.name = "rollcall-life", .members = {"b"_host}, .timeout = 1h}),
               ElementsAre("<b> failed: the timeout must be at most 2m"_named));
   agents_.pop_back();
@@ -126,8 +126,8 @@ TEST_F(AgentQueryTest, AnAskerLearnsWhenAProcessEnds) {
 
 TEST_F(AgentQueryTest, OnlyThoseThatAreMeantAreAsked) {
   ASSERT_TRUE(agents_[1].register_service({.name = "web", .port = 80}));
-  ASSERT_TRUE(
-      eventually([this] { return !agents_.front().members().find("b"_host)->services.empty(); }));
+  ASSERT_TRUE(io::eventually(
+      [this] { return !agents_.front().members().find("b"_host)->services.empty(); }));
   const auto asked = [this](Query query) {
     query.name = "none";
     return ask(query);
@@ -306,7 +306,7 @@ TEST_F(AgentPartsTest, ComeInOrderFromEachMember) {
   EXPECT_EQ(told["a"_host], "<a> heard "_named + all + "<a> answered: 300 "_named);
   EXPECT_EQ(told["b"_host], "<b> heard "_named + all + "<b> answered: 300 "_named);
   EXPECT_EQ(told["c"_host], "<c> unknown "_named);
-  EXPECT_TRUE(eventually([this] { return ended_ == 2; }));
+  EXPECT_TRUE(io::eventually([this] { return ended_ == 2; }));
 }
 
 TEST_F(AgentPartsTest, WaitForTheReaderAndEndWithIt) {
@@ -322,7 +322,7 @@ TEST_F(AgentPartsTest, WaitForTheReaderAndEndWithIt) {
                                const std::lock_guard lock(mutex);
                                nexts.push_back(next);
                              }});
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const std::lock_guard lock(mutex);
     return nexts.size() == 2;
   }));
@@ -330,7 +330,7 @@ TEST_F(AgentPartsTest, WaitForTheReaderAndEndWithIt) {
 
   is_wanted = false;
   nexts.front()();
-  EXPECT_TRUE(eventually([this] { return ended_ == 2; }));
+  EXPECT_TRUE(io::eventually([this] { return ended_ == 2; }));
   EXPECT_EQ(made_, 2);
 }
 
@@ -360,7 +360,7 @@ TEST_F(AgentPartsTest, GoOnIfIsWantedThrows) {
                         {.is_wanted = []() -> bool { throw std::runtime_error("on purpose"); },
                          .on_part = [](const auto&, const auto&, const auto& next) { next(); }});
 
-  EXPECT_TRUE(eventually([this] { return ended_ == 1; }));
+  EXPECT_TRUE(io::eventually([this] { return ended_ == 1; }));
   EXPECT_EQ(made_, 3);
 }
 

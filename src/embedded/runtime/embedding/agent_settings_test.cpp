@@ -71,11 +71,11 @@ TEST_F(AgentSettingsTest, ReachEverybodyWithTheirVersion) {
   EXPECT_EQ(done->version.number, 1U);
   EXPECT_EQ(done->version.origin, a.members().self().id);
   EXPECT_EQ(done->by, "a"_host);
-  EXPECT_TRUE(eventually([&] { return b.settings()->version.number == 1; }));
+  EXPECT_TRUE(io::eventually([&] { return b.settings()->version.number == 1; }));
   EXPECT_EQ(b.settings()->version, done->version);
   EXPECT_EQ(b.settings()->settings, done->settings);
   EXPECT_EQ(b.settings()->by, "a"_host);
-  ASSERT_TRUE(eventually([&] { return !changes(b).empty(); }));
+  ASSERT_TRUE(io::eventually([&] { return !changes(b).empty(); }));
   const auto event = changes(b).front();
   EXPECT_EQ(event->by, "a"_host);
   EXPECT_EQ(event->member.name, "b"_host);
@@ -94,7 +94,7 @@ TEST_F(AgentSettingsTest, ReachWhoJoinsLater) {
 
   ASSERT_TRUE(late.join({a.address()}));
 
-  EXPECT_TRUE(eventually([&] { return late.settings()->version == a.settings()->version; }));
+  EXPECT_TRUE(io::eventually([&] { return late.settings()->version == a.settings()->version; }));
   EXPECT_FALSE(late.settings()->settings.suspicion);
 }
 
@@ -109,7 +109,7 @@ TEST_F(AgentSettingsTest, OfOneMemberAreItsOwnUntilEverybodyChanges) {
   EXPECT_TRUE(local->is_local);
   EXPECT_EQ(local->version.number, 0U);
   ASSERT_TRUE(b.change_settings({.probe_interval = 2s}));
-  EXPECT_TRUE(eventually([&] { return a.settings()->version == b.settings()->version; }));
+  EXPECT_TRUE(io::eventually([&] { return a.settings()->version == b.settings()->version; }));
   EXPECT_FALSE(a.settings()->is_local);
   EXPECT_TRUE(a.settings()->settings.suspicion);
 }
@@ -161,8 +161,8 @@ TEST_F(AgentSettingsTest, DropDatagramsAtOnce) {
 
   ASSERT_TRUE(a.change_settings({.drop_rate = 0.5}));
 
-  EXPECT_TRUE(eventually([&] { return a.status().datagrams_dropped > 0; }));
-  EXPECT_TRUE(eventually([&] { return b.status().datagrams_dropped > 0; }));
+  EXPECT_TRUE(io::eventually([&] { return a.status().datagrams_dropped > 0; }));
+  EXPECT_TRUE(io::eventually([&] { return b.status().datagrams_dropped > 0; }));
 }
 
 TEST_F(AgentSettingsTest, AreKeptOverARestart) {

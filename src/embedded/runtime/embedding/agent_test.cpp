@@ -47,7 +47,7 @@ class AgentTest : public testing::Test {
   }
   static testing::AssertionResult comes_to_list(const Agent& agent, std::string_view name,
                                                 MemberState state = MemberState::alive) {
-    return eventually([&] { return lists(agent, name, state); });
+    return io::eventually([&] { return lists(agent, name, state); });
   }
 };
 
@@ -125,10 +125,11 @@ TEST_F(AgentTest, TellsReadersWhyItsSeedsCannotBeJoined) {
     return {};
   };
 
-  EXPECT_TRUE(eventually([&] { return !warning().empty(); }));
+  EXPECT_TRUE(io::eventually([&] { return !warning().empty(); }));
   EXPECT_EQ(warning(), "no seed could be joined, trying again: seed " + a.address() +
                            ": belongs to cluster 'test', not to 'other'");
-  EXPECT_TRUE(eventually([&] { return a.status().wrong_cluster > 0; })) << "the other side counts";
+  EXPECT_TRUE(io::eventually([&] { return a.status().wrong_cluster > 0; }))
+      << "the other side counts";
 }
 
 TEST_F(AgentTest, SaysThatItCannotSendToASeedOfTheOtherKind) {
@@ -197,7 +198,8 @@ TEST_F(AgentTest, SpreadsItsTags) {
   ASSERT_TRUE(a.set_tags({{"role", "db"}}));
 
   EXPECT_EQ(a.members().self().tags, (Tags{{"role", "db"}})) << "known when set_tags() returns";
-  EXPECT_TRUE(eventually([&] { return b.members().find("a"_host)->tags == Tags{{"role", "db"}}; }));
+  EXPECT_TRUE(
+      io::eventually([&] { return b.members().find("a"_host)->tags == Tags{{"role", "db"}}; }));
   EXPECT_EQ(a.set_tags({{"k", std::string(66'000, 'v')}}).error().field, "tag");
 }
 
@@ -261,11 +263,11 @@ TEST_F(AgentTest, TellsSubscribersWhatHappensInOrder) {
   Agent b = start("b"_host, a.address());
   ASSERT_TRUE(comes_to_list(a, "b"_host));
   ASSERT_TRUE(b.set_tags({{"k", "v"}}));
-  ASSERT_TRUE(eventually([&] { return !a.members().find("b"_host)->tags.empty(); }));
+  ASSERT_TRUE(io::eventually([&] { return !a.members().find("b"_host)->tags.empty(); }));
   ASSERT_TRUE(b.leave());
   ASSERT_TRUE(comes_to_list(a, "b"_host, MemberState::left));
 
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(io::eventually([&] {
     const std::lock_guard lock(mutex);
     return seen ==
            "member-join <b> alive\n"
@@ -294,7 +296,7 @@ TEST_F(AgentTest, MayBeCalledFromASubscription) {
   ASSERT_TRUE(b.join({a->address()}));
 
   auto result = outcome.get_future();
-  ASSERT_EQ(result.wait_for(test_deadline), std::future_status::ready);
+  ASSERT_EQ(result.wait_for(io::test_deadline), std::future_status::ready);
   EXPECT_EQ(result.get(), "tags left closed");
 }
 
@@ -317,7 +319,7 @@ TEST_F(AgentTest, MayBeDestroyedOnItsOwnThread) {
     destroyed.set_value();
   });
 
-  EXPECT_EQ(destroyed.get_future().wait_for(test_deadline), std::future_status::ready);
+  EXPECT_EQ(destroyed.get_future().wait_for(io::test_deadline), std::future_status::ready);
 }
 
 TEST_F(AgentTest, AnswersClosedWhenItIsClosed) {
@@ -390,7 +392,7 @@ TEST_F(AgentTest, BeginsAHigherLifeAtEachStart) {
   const Agent b = start(with_data);
 
   EXPECT_NE(b.members().self().id, first_id);
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     return a.members().find("b"_host)->id == b.members().self().id &&
            lists(a, "b"_host, MemberState::alive);
   }));
@@ -407,7 +409,7 @@ TEST_F(AgentTest, FindsItsClusterAgainByItsSavedPeers) {
     const auto before = std::filesystem::file_size(log);
     ASSERT_TRUE(b.join({a.address()}));
     // Peers are kept a moment after they were found; until then nothing else is written.
-    ASSERT_TRUE(eventually([&] { return std::filesystem::file_size(log) > before; }));
+    ASSERT_TRUE(io::eventually([&] { return std::filesystem::file_size(log) > before; }));
   }
 
   const Agent b = start(with_data);  // no seeds
@@ -426,7 +428,7 @@ TEST_F(AgentTest, ManyShareOneLoop) {
   }
 
   for (const Agent& agent : agents) {
-    EXPECT_TRUE(eventually([&] { return agent.members().count(MemberState::alive) == 20; }))
+    EXPECT_TRUE(io::eventually([&] { return agent.members().count(MemberState::alive) == 20; }))
         << agent.status().name << " lists " << agent.members().size();
   }
 }
@@ -434,8 +436,8 @@ TEST_F(AgentTest, ManyShareOneLoop) {
 TEST_F(AgentTest, CountsWhatItRefuses) {
   const Agent a = start("a"_host);
   const Address address = *parse_address(a.address());
-  const UniqueFd fd(::socket(AF_INET, SOCK_DGRAM, 0));
-  const RawAddress to = to_raw(address, Family::v4);
+  const io::UniqueFd fd(::socket(AF_INET, SOCK_DGRAM, 0));
+  const io::RawAddress to = io::to_raw(address, io::Family::v4);
   const std::string junk(100, 'j');
 
   ::sendto(fd.get(), junk.data(), junk.size(), 0, to.data(), to.size);
@@ -444,9 +446,9 @@ TEST_F(AgentTest, CountsWhatItRefuses) {
   RawPeer peer = RawPeer::connect_to(address);
   peer.say(as_bytes(std::string(500, 'j')));
 
-  EXPECT_TRUE(eventually(
+  EXPECT_TRUE(io::eventually(
       [&] { return a.status().datagrams_refused == 2 && a.status().streams_refused == 1; }));
-  EXPECT_TRUE(eventually([&] { return peer.is_ended(); }));
+  EXPECT_TRUE(io::eventually([&] { return peer.is_ended(); }));
 }
 
 TEST_F(AgentTest, CountsStreamsOfAnotherVersionAndOfAnotherCluster) {
@@ -456,12 +458,12 @@ TEST_F(AgentTest, CountsStreamsOfAnotherVersionAndOfAnotherCluster) {
   newer[2] = std::byte{99};  // after the two bytes of the magic
 
   RawPeer::connect_to(address).say(newer);
-  EXPECT_TRUE(eventually([&] { return a.status().wrong_version == 1; }));
+  EXPECT_TRUE(io::eventually([&] { return a.status().wrong_version == 1; }));
   ByteVector foreign;
   wire::encode_frame({.cluster = wire::cluster_hash("other"), .sender = {}, .health = 0},
                      wire::StreamPing{}, foreign);
   RawPeer::connect_to(address).say(foreign);
-  EXPECT_TRUE(eventually([&] { return a.status().wrong_cluster == 1; }));
+  EXPECT_TRUE(io::eventually([&] { return a.status().wrong_cluster == 1; }));
 }
 
 TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
@@ -476,13 +478,13 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
       if (list.find(event->member.name) == nullptr) is_in_step = false;
     }
   });
-  const UniqueFd fd(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  const RawAddress to = to_raw(*parse_address(a.address()), Family::v4);
+  const io::UniqueFd fd(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const io::RawAddress to = io::to_raw(*parse_address(a.address()), io::Family::v4);
   const Address nobody = deserted_address();
   const wire::Envelope stranger{
       .cluster = wire::cluster_hash("test"), .sender = {9, 9}, .health = 0};
 
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(io::eventually([&] {
     // Told again until all have arrived, for datagrams may be lost.
     const MemberList known = a.members();
     wire::DatagramWriter writer(stranger);
@@ -503,7 +505,7 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
   }));
 
   // The list is there before the events.
-  EXPECT_TRUE(eventually([&] { return a.status().event_index >= others; }));
+  EXPECT_TRUE(io::eventually([&] { return a.status().event_index >= others; }));
   EXPECT_TRUE(is_in_step);
 }
 
@@ -524,7 +526,7 @@ TEST_F(AgentTest, ReadersAndWritersMayComeFromManyThreads) {
     });
   }
   for (int i = 0; i < 50; ++i) EXPECT_TRUE(a.set_tags({{"i", std::to_string(i)}}));
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const MemberList list = b.members();
     return list.find("a"_host) != nullptr && list.find("a"_host)->tags.contains("i");
   }));

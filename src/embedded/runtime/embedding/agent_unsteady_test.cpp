@@ -26,7 +26,7 @@ TEST(UnsteadyTest, NamesAPeerThatFailedAndCameBack) {
   of_helper.seeds = {a->address()};
   const auto c = Agent::create(of_helper);
   ASSERT_TRUE(c);
-  ASSERT_TRUE(eventually([&] { return a->members().size() == 2; }));
+  ASSERT_TRUE(io::eventually([&] { return a->members().size() == 2; }));
   Options options = options_of("b"_host);
   options.seeds = {a->address()};
   const auto knows = [&a](const Agent& b) {
@@ -40,7 +40,7 @@ TEST(UnsteadyTest, NamesAPeerThatFailedAndCameBack) {
     auto next = Agent::create(options);
     ASSERT_TRUE(next) << next.error().message;
     b.emplace(std::move(*next));
-    ASSERT_TRUE(eventually([&] { return knows(*b); }));
+    ASSERT_TRUE(io::eventually([&] { return knows(*b); }));
   }
 
   const auto unsteady = a->unsteady();

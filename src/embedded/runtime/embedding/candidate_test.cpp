@@ -37,15 +37,15 @@ TEST_F(CandidateTest, LeadsUntilItLeavesAndTheNextOneHasAHigherToken) {
   std::atomic<int> news = 0;
   const Candidate next = [&] {
     const Candidate first = stand("x"_id, [&] { ++news; });
-    EXPECT_TRUE(eventually([&] { return token(first) != 0; })) << first.trouble();
-    EXPECT_TRUE(eventually([&] { return news == 1; }));
+    EXPECT_TRUE(io::eventually([&] { return token(first) != 0; })) << first.trouble();
+    EXPECT_TRUE(io::eventually([&] { return news == 1; }));
     Candidate second = stand("y"_id);
-    EXPECT_TRUE(eventually([&] { return members(a_, "jobs").size() == 2; }));
+    EXPECT_TRUE(io::eventually([&] { return members(a_, "jobs").size() == 2; }));
     EXPECT_EQ(token(second), 0U);
     return second;
   }();
 
-  EXPECT_TRUE(eventually([&] { return token(next) > 1; })) << next.trouble();
+  EXPECT_TRUE(io::eventually([&] { return token(next) > 1; })) << next.trouble();
   EXPECT_EQ(members(a_, "jobs"), Names{"y"_id});
 }
 
@@ -73,7 +73,7 @@ TEST_F(CandidateTest, IsAMemberWithoutLeading) {
 
   EXPECT_TRUE(first->is_held() && second->is_held());
   second->leave();
-  EXPECT_TRUE(eventually([&] { return members(a_, "jobs") == Names{"x"_id}; }));
+  EXPECT_TRUE(io::eventually([&] { return members(a_, "jobs") == Names{"x"_id}; }));
 }
 
 TEST_F(CandidateTest, HandsAShardToTheNextWorker) {
@@ -100,27 +100,27 @@ TEST_F(CandidateTest, WaitsForTheLeaseOfAnEarlierRunAndDoesNotRenewIt) {
 
   const Candidate again = stand("x"_id);
 
-  EXPECT_TRUE(eventually([&] { return again.trouble().contains("in jobs already"); }))
+  EXPECT_TRUE(io::eventually([&] { return again.trouble().contains("in jobs already"); }))
       << again.trouble();
   EXPECT_EQ(token(again), 0U);
   EXPECT_EQ(a_.groups()->get("jobs", Consistency::linearizable)->members.front().spec.ttl, 1h);
   ASSERT_TRUE(a_.groups()->leave("jobs", "x"_id));
-  EXPECT_TRUE(eventually([&] { return token(again) == 3; })) << again.trouble();
+  EXPECT_TRUE(io::eventually([&] { return token(again) == 3; })) << again.trouble();
   EXPECT_EQ(again.trouble(), "");
 }
 
 TEST_F(CandidateTest, LeadsNoMoreWhenItIsTakenOutAndComesBackWithANewToken) {
   const Candidate candidate = stand("x"_id);
-  ASSERT_TRUE(eventually([&] { return token(candidate) == 1; }));
+  ASSERT_TRUE(io::eventually([&] { return token(candidate) == 1; }));
 
   a_.groups()->remove("jobs", "x"_id, 5s, [](const auto&) {});
 
-  EXPECT_TRUE(eventually([&] { return token(candidate) == 3; })) << candidate.trouble();
+  EXPECT_TRUE(io::eventually([&] { return token(candidate) == 3; })) << candidate.trouble();
 }
 
 TEST_F(CandidateTest, LeadsNotByTheLeaseOfAnotherOfItsName) {
   const Candidate candidate = stand("x"_id);
-  ASSERT_TRUE(eventually([&] { return token(candidate) == 1; }));
+  ASSERT_TRUE(io::eventually([&] { return token(candidate) == 1; }));
 
   // Before the candidate hears that it was removed.
   std::promise<bool> joined;
@@ -130,7 +130,7 @@ TEST_F(CandidateTest, LeadsNotByTheLeaseOfAnotherOfItsName) {
   });
   ASSERT_TRUE(joined.get_future().get());
 
-  EXPECT_TRUE(eventually([&] { return candidate.trouble().contains("in jobs already"); }))
+  EXPECT_TRUE(io::eventually([&] { return candidate.trouble().contains("in jobs already"); }))
       << candidate.trouble();
   EXPECT_EQ(token(candidate), 0U);
 }
@@ -161,15 +161,15 @@ TEST_F(CandidateTest, CallbacksThatThrowEndNeitherTheProcessNorTheLease) {
   a_.register_service({.name = "checkout-api"}, thrower(5));
   a_.groups()->join("others", client("y"_id), 5s, thrower(6));
 
-  for (const auto& count : calls) EXPECT_TRUE(eventually([&] { return count > 0; }));
-  EXPECT_TRUE(eventually([&] { return calls[1] > 1; }));
+  for (const auto& count : calls) EXPECT_TRUE(io::eventually([&] { return count > 0; }));
+  EXPECT_TRUE(io::eventually([&] { return calls[1] > 1; }));
   EXPECT_EQ(token(candidate), 1U);
 }
 
 TEST_F(CandidateTest, StaysWithTheParentAfterFork) {
   std::optional<Candidate> candidate = stand("x"_id);
   auto watch = a_.watch_group("jobs", [](const Group&) {});
-  ASSERT_TRUE(eventually([&] { return token(*candidate) == 1; }));
+  ASSERT_TRUE(io::eventually([&] { return token(*candidate) == 1; }));
 
   const pid_t child = ::fork();
   if (child == 0) {

@@ -93,7 +93,7 @@ std::optional<Error> check_transport(Transport transport, const seal::SharedKeys
 }
 
 /// The address at which others reach a host that listens on all of its own.
-Address outward_address(Family family, const std::vector<HostPort>& seeds) {
+Address outward_address(io::Family family, const std::vector<HostPort>& seeds) {
   if (const auto address = default_route_address(family)) return *address;
   std::vector<Address> peers;
   for (const HostPort& seed : seeds) {
@@ -222,14 +222,15 @@ std::expected<Address, Error> choose_advertise(const std::optional<Address>& wan
                                                const std::vector<HostPort>& seeds) {
   Address address = wanted.value_or(bound);
   if (address.port == 0) address.port = bound.port;
-  if (!wanted && bound.is_unspecified()) address.ip = outward_address(family_of(bound), seeds).ip;
+  if (!wanted && bound.is_unspecified())
+    address.ip = outward_address(io::family_of(bound), seeds).ip;
   if (address.is_unspecified()) {
     return std::unexpected(invalid_option(
         "advertise",
         to_text(address) +
             " cannot be reached; allowed: an address at which other members can reach this one"));
   }
-  if (!can_reach(family_of(bound), address)) {
+  if (!io::can_reach(io::family_of(bound), address)) {
     return std::unexpected(invalid_option(
         "advertise", to_text(address) + " is IPv6, but " + to_text(bound) +
                          " accepts only IPv4; choose --bind '[::]:" + std::to_string(bound.port) +

@@ -68,9 +68,9 @@ void drain_member(Groups& groups, const LeaseHolder& member, Groups::Timeout tim
   if (auto checked = check_client(member.group, member.id); !checked) {
     return done(std::unexpected(std::move(checked).error()));
   }
-  const auto drain = [member, timeout, start = current_instant()](AgreementLoop& loop,
-                                                                  const auto& answer) {
-    const Duration left = timeout - (current_instant() - start);
+  const auto drain = [member, timeout, start = io::current_instant()](AgreementLoop& loop,
+                                                                      const auto& answer) {
+    const Duration left = timeout - (io::current_instant() - start);
     const registry::Group* const group = loop.registry().find(member.group);
     if (group == nullptr || group->terms().shards == 0) {
       return drain_lease(loop, member, left, answer);

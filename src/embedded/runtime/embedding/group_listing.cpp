@@ -43,7 +43,7 @@ std::size_t waiters_in(const registry::Group& group) {
 std::string_view problem_of_shards(const registry::Group& group,
                                    const consensus::Agreement& agreement) {
   if (group.shards() == nullptr) return "unowned";
-  const Instant stuck_before = current_instant() - listed_as_stuck_after;
+  const Instant stuck_before = io::current_instant() - listed_as_stuck_after;
   std::string_view problem;
   for (const auto& [standing, worker] : group.shards()->workers()) {
     if (worker.state == registry::WorkerState::condemned) return "condemned";

@@ -75,7 +75,7 @@ void read_shared(AgreementLoop& loop, const std::string& group, Consistency cons
       loop.registry().find(registry::group_of_marks(registry::MarkKind::drain));
   const SharedCopies::Version version{found->number(), loop.registry().cluster().number(), age,
                                       drains == nullptr ? 0 : drains->number()};
-  loop.copies().read({group, consistency}, version, current_instant(), copy, done);
+  loop.copies().read({group, consistency}, version, io::current_instant(), copy, done);
 }
 
 }  // namespace

@@ -128,8 +128,8 @@ TEST_F(OneVoterTest, KeepsWhatWasAgreedOverARestart) {
   a_.close();
   a_ = start(settings());
 
-  EXPECT_TRUE(eventually([&] { return members(a_, "workers") == Names{"w1"_id}; }));
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] { return members(a_, "workers") == Names{"w1"_id}; }));
+  EXPECT_TRUE(io::eventually([&] {
     const auto view = a_.groups()->get("cluster")->view;
     return view.number > number && view.members == Names{"a"_host};
   })) << "its new life is in the view";
@@ -159,7 +159,7 @@ TEST_F(OneVoterTest, GivesALargeGroupWholeWhileItChanges) {
                         ++answered;
                       });
   }
-  ASSERT_TRUE(eventually([&] { return answered == count; }));
+  ASSERT_TRUE(io::eventually([&] { return answered == count; }));
 
   std::promise<std::expected<Group, Error>> promise;
   a_.groups()->get("large", Consistency::local, 5s,
@@ -192,7 +192,7 @@ TEST_F(GroupsTest, ThreeBeginALogTogether) {
   };
   const Agent a = start(waiting("a"_host, {}));
   const Agent b = start(waiting("b"_host, a.address()));
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     return a.groups()->status().trouble.find("2 are here") != std::string::npos;
   })) << a.groups()->status().trouble;
   EXPECT_EQ(a.groups()->leader().error().code, ErrorCode::no_quorum);

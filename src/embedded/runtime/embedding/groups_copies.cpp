@@ -110,7 +110,7 @@ struct ChangesCopy {
   Changes changes = {};
   std::vector<CopyBudget::Share> shares = {};
   std::size_t all_bytes = 0;
-  Instant asked_at = current_instant();
+  Instant asked_at = io::current_instant();
 
   /// A change is checked as it is decoded, which costs more than to copy a member.
   static constexpr std::size_t slice_max = 256;
@@ -120,7 +120,7 @@ struct ChangesCopy {
 
   bool step(AgreementLoop& loop) {
     if (loop.read_gate().is_open() &&
-        (!changes.empty() || current_instant() - asked_at < wait_max)) {
+        (!changes.empty() || io::current_instant() - asked_at < wait_max)) {
       return copy_slice(loop);
     }
     done(loop.read_gate().is_open() ? too_many_replays(loop)

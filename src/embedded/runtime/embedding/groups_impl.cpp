@@ -128,16 +128,16 @@ std::expected<GroupOutcome, Error> after_heartbeat(
 void send_renewal(AgreementLoop& loop, election::Renewal renewal, std::string process,
                   Duration timeout, Groups::Callback<GroupOutcome> done) {
   registry::MemberName name = renewal.name();
-  loop.heartbeat(
-      std::move(name), timeout,
-      [&loop, renewal = std::move(renewal), process = std::move(process),
-       until = current_instant() + timeout, done = std::move(done)](const auto& result) mutable {
-        if (!result || !renewal.on_answer(*result)) {
-          return done(after_heartbeat(loop, renewal, process, result));
-        }
-        const Duration left = std::max(until - current_instant(), Duration::zero());
-        send_renewal(loop, std::move(renewal), {}, left, std::move(done));
-      });
+  loop.heartbeat(std::move(name), timeout,
+                 [&loop, renewal = std::move(renewal), process = std::move(process),
+                  until = io::current_instant() + timeout,
+                  done = std::move(done)](const auto& result) mutable {
+                   if (!result || !renewal.on_answer(*result)) {
+                     return done(after_heartbeat(loop, renewal, process, result));
+                   }
+                   const Duration left = std::max(until - io::current_instant(), Duration::zero());
+                   send_renewal(loop, std::move(renewal), {}, left, std::move(done));
+                 });
 }
 
 /// A join waits for a read if it depends on the entry that has its id, which may have changed by
@@ -262,7 +262,7 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
 }
 
 void GroupsImpl::add_witness(const WitnessedRequest& request,
-                             std::shared_ptr<std::vector<UniqueFd>> descriptors,
+                             std::shared_ptr<std::vector<io::UniqueFd>> descriptors,
                              Callback<void> done) {
   run<Priority::urgent>(
       loop_, std::move(done),
@@ -297,7 +297,7 @@ void GroupsImpl::bootstrap(Timeout timeout, Callback<void> done) {
     return done(std::unexpected(invalid_option("timeout", "allowed: 100ms to 1m")));
   }
   run(loop_, std::move(done), [timeout](AgreementLoop& loop, auto answer) {
-    loop.found(current_instant() + timeout, [&loop, answer = std::move(answer)](auto step) {
+    loop.found(io::current_instant() + timeout, [&loop, answer = std::move(answer)](auto step) {
       answer(loop.is_stopped() ? std::unexpected(closed_error()) : founding_result(step));
     });
   });

@@ -78,14 +78,14 @@ class GroupsImpl final : public Groups {
   void read_position(const registry::MemberName& asker, const std::string& claim, Timeout timeout,
                      Callback<election::Position> done);
   void add_witness(const WitnessedRequest& request,
-                   std::shared_ptr<std::vector<UniqueFd>> descriptors, Callback<void> done);
+                   std::shared_ptr<std::vector<io::UniqueFd>> descriptors, Callback<void> done);
   /// Drives this member's candidates. The first call starts it, and throws if it cannot.
   std::expected<std::shared_ptr<lease::Scheduler>, Error> scheduler();
 
  private:
   std::shared_ptr<AgreementLoop> loop_;
   std::function<bool()> may_wait_;
-  ForkMark fork_;
+  io::ForkMark fork_;
   std::mutex scheduler_mutex_;
   std::shared_ptr<lease::Scheduler> scheduler_;
 };

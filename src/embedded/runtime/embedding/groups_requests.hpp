@@ -69,7 +69,7 @@ inline Error failed_recall_error(AgreementLoop& loop, consensus::RequestFailure 
 /// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
 template <Priority Rank = Priority::ordinary, class Done, class Work>
 void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
-  auto answer = always_answered(std::move(done));
+  auto answer = io::always_answered(std::move(done));
   const auto refusal = loop->post(
       [&loop = *loop, answer, work = std::move(work)](AgreementLoop::Standing standing) mutable {
         if (standing == AgreementLoop::Standing::closed) {
@@ -155,10 +155,10 @@ inline bool begins_later_version(const AgreementLoop& loop, const registry::Acti
 template <class Submit>
 void submit_after_read(AgreementLoop& loop, Duration timeout, AgreementLoop::OnResult done,
                        Submit submit) {
-  loop.read(timeout, [&loop, start = current_instant(), timeout, done = std::move(done),
+  loop.read(timeout, [&loop, start = io::current_instant(), timeout, done = std::move(done),
                       submit = std::move(submit)](const auto& read) mutable {
     if (read && !loop.is_stopped()) {
-      return submit(timeout - (current_instant() - start), std::move(done));
+      return submit(timeout - (io::current_instant() - start), std::move(done));
     }
     const bool is_overloaded = !read && read.error() == consensus::RequestFailure::overloaded;
     done(std::unexpected(is_overloaded ? read.error() : consensus::RequestFailure::no_leader));

@@ -48,7 +48,7 @@ class GroupsTest : public testing::Test {
   static testing::AssertionResult cluster_is(const Agent& agent, std::vector<std::string> names) {
     std::ranges::sort(names);
     std::string seen;
-    auto result = eventually([&] {
+    auto result = io::eventually([&] {
       const auto group = agent.groups()->get("cluster");
       if (!group) return false;
       std::vector<std::string> members = group->view.members;
@@ -59,7 +59,7 @@ class GroupsTest : public testing::Test {
     return result ? result : result << "; the last view was " << seen;
   }
   static testing::AssertionResult votes(const Agent& agent, std::size_t count) {
-    return eventually([&] { return agent.groups()->status().voters.size() == count; });
+    return io::eventually([&] { return agent.groups()->status().voters.size() == count; });
   }
   static std::vector<std::string> members(const Agent& agent, const std::string& group,
                                           Consistency consistency = Consistency::linearizable) {

@@ -72,7 +72,7 @@ TEST_F(ThreeVotersTest, AMemberThatShowsTheLatestViewDoesNotSayThatItIsBehind) {
   };
   for (int round = 0; round < 4; ++round) {
     Agent* leader = nullptr;
-    ASSERT_TRUE(eventually([&] {
+    ASSERT_TRUE(io::eventually([&] {
       for (Agent* const agent : {&a_, &b_, &c_}) {
         if (agent->groups()->status().role == "leader") leader = agent;
       }
@@ -80,11 +80,11 @@ TEST_F(ThreeVotersTest, AMemberThatShowsTheLatestViewDoesNotSayThatItIsBehind) {
     }));
     const Agent& other = leader == &a_ ? b_ : a_;
     leader->close();
-    ASSERT_TRUE(eventually([&] { return view_of(other).members.size() == 2; }));
+    ASSERT_TRUE(io::eventually([&] { return view_of(other).members.size() == 2; }));
     const std::uint64_t without_it = view_of(other).number;
 
     *leader = start(voter(leader->options().name, other.address()));
-    ASSERT_TRUE(eventually([&] { return view_of(*leader).number > without_it; }));
+    ASSERT_TRUE(io::eventually([&] { return view_of(*leader).number > without_it; }));
 
     EXPECT_TRUE(leader->groups()->status().stale_for) << "round " << round;
   }
@@ -121,7 +121,7 @@ TEST_F(ThreeVotersTest, AWatcherHearsOfEveryViewOnceAndInOrder) {
   ASSERT_TRUE(b_.groups()->join("workers", client("w2"_id)));
   ASSERT_TRUE(a_.groups()->leave("workers", "w1"_id));
 
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const std::lock_guard lock(mutex);
     return told.size() >= 3;
   }));
@@ -169,7 +169,7 @@ TEST_F(ThreeVotersTest, AnotherLeadsWhenTheLeaderIsGoneAndNothingIsLost) {
   ASSERT_TRUE(joined) << joined.error().message;
   EXPECT_EQ(members(c_, "workers"), (Names{"w1"_id, "w2"_id}));
   EXPECT_TRUE(cluster_is(b_, {"b"_host, "c"_host}));
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const std::lock_guard lock(mutex);
     return leaders == Names{"b"_host};
   }));
@@ -198,7 +198,7 @@ TEST_F(ThreeVotersTest, WithoutAQuorumWritesAreRefusedAndLocalReadsGoOn) {
   a_.close();
   b_.close();
 
-  ASSERT_TRUE(eventually([&] { return !c_.groups()->status().trouble.empty(); }));
+  ASSERT_TRUE(io::eventually([&] { return !c_.groups()->status().trouble.empty(); }));
   const auto joined = c_.groups()->join("workers", client("w2"_id), 300ms);
   const auto exact = c_.groups()->get("workers", Consistency::linearizable, 300ms);
   ASSERT_FALSE(joined);
@@ -206,7 +206,7 @@ TEST_F(ThreeVotersTest, WithoutAQuorumWritesAreRefusedAndLocalReadsGoOn) {
   ASSERT_FALSE(exact);
   EXPECT_EQ(exact.error().code, ErrorCode::no_quorum) << exact.error().message;
   EXPECT_EQ(members(c_, "workers", Consistency::local), Names{"w1"_id});
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const auto stale = c_.groups()->status().stale_for;
     return stale && *stale > Duration::zero();
   }));
@@ -220,7 +220,7 @@ TEST_F(ThreeVotersTest, ALiveMemberThatIsRemovedComesBackAsANewLife) {
 
   const auto removed = promise.get_future().get();
   ASSERT_TRUE(removed) << removed.error().message;
-  EXPECT_TRUE(eventually([&] { return b_.members().self().id != before; }));
+  EXPECT_TRUE(io::eventually([&] { return b_.members().self().id != before; }));
   EXPECT_TRUE(cluster_is(a_, {"a"_host, "b"_host, "c"_host}));
   const auto view = a_.groups()->get("cluster")->view;
   EXPECT_EQ(view.members.back(), "b"_host) << "it is the newest now";
@@ -237,7 +237,7 @@ TEST_F(ThreeVotersTest, AClientThatMissesItsChecksIsRemovedWhoeverLooksAfterIt) 
   deserted.address = to_text(deserted_address());
   ASSERT_TRUE(a_.groups()->join("workers", deserted));
 
-  EXPECT_TRUE(eventually([&] { return members(c_, "workers") == Names{"w1"_id}; }));
+  EXPECT_TRUE(io::eventually([&] { return members(c_, "workers") == Names{"w1"_id}; }));
 
   const auto group = c_.groups()->get("workers");
   ASSERT_TRUE(group);
@@ -266,7 +266,7 @@ TEST_F(ThreeVotersTest, ViewsAndLeadersAreEventsToo) {
     return found;
   };
 
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     const auto views = events_of(a_, EventType::view);
     return !views.empty() && views.back()->view->members.size() == 3;
   }));
@@ -288,7 +288,7 @@ TEST_F(ThreeVotersTest, HowAMemberVotesIsNoTagForUsers) {
   ASSERT_TRUE(b_.set_tags({{"role", "web"}}));
   const auto refused = b_.set_tags({{"rollcall.vote", "0"}});
 
-  EXPECT_TRUE(eventually([&] { return shown(a_) == Tags{{"role", "web"}}; }));
+  EXPECT_TRUE(io::eventually([&] { return shown(a_) == Tags{{"role", "web"}}; }));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::invalid_option);
   EXPECT_EQ(refused.error().field, "tag");

@@ -40,7 +40,7 @@ struct ServedHold : std::enable_shared_from_this<ServedHold> {
   void take(election::HoldCall::Step step) {
     const auto* const next = std::get_if<election::Call>(&step);
     if (next == nullptr) return finish(std::get<election::HoldAnswer>(std::move(step)));
-    const Duration left = std::max(until - current_instant(), Duration::zero());
+    const Duration left = std::max(until - io::current_instant(), Duration::zero());
     serve_lease(groups, *next, caller->caller, left,
                 [self = shared_from_this()](const election::Answer& answer) {
                   if (!answer && answer.error().code == ErrorCode::closed) {
@@ -83,7 +83,7 @@ void serve_hold(Groups& groups, election::HoldCall call, std::optional<member::P
   }
   const auto served = std::make_shared<ServedHold>(*member, std::move(call));
   served->process = std::move(process);
-  served->until = current_instant() + caller->timeout;
+  served->until = io::current_instant() + caller->timeout;
   served->caller = std::move(caller);
   served->done = std::move(done);
   served->start();

@@ -29,7 +29,7 @@ struct PositionFollower {
   }
 
   election::PositionFilter filter;
-  std::shared_ptr<CallbackSlot<const lease::Backend::News&>> on_news;
+  std::shared_ptr<io::CallbackSlot<const lease::Backend::News&>> on_news;
 };
 
 /// Bounds the answer to a batch that names one large worker again and again.
@@ -219,7 +219,8 @@ Subscription follow_position(Groups& groups, const std::string& group, const std
     on_news(election::Position());
     return views;
   }
-  const auto slot = std::make_shared<CallbackSlot<const lease::Backend::News&>>(std::move(on_news));
+  const auto slot =
+      std::make_shared<io::CallbackSlot<const lease::Backend::News&>>(std::move(on_news));
   const auto follower = std::make_shared<PositionFollower>(
       PositionFollower{election::PositionFilter(registry::MemberName{group, id}), slot});
   Subscription views = member->loop().board().positions.subscribe(
@@ -233,11 +234,12 @@ Subscription follow_position(Groups& groups, const std::string& group, const std
                   answer(std::expected<void, Error>());
                 });
   return Subscription(std::make_shared<std::pair<Subscription, std::shared_ptr<void>>>(
-      std::move(views), end_on_release(slot)));
+      std::move(views), io::end_on_release(slot)));
 }
 
 void add_witness(Groups& groups, const WitnessedRequest& request,
-                 std::shared_ptr<std::vector<UniqueFd>> descriptors, Groups::Callback<void> done) {
+                 std::shared_ptr<std::vector<io::UniqueFd>> descriptors,
+                 Groups::Callback<void> done) {
   auto* const member = dynamic_cast<GroupsImpl*>(&groups);
   if (member) return member->add_witness(request, std::move(descriptors), std::move(done));
   done(std::unexpected(Error{ErrorCode::not_allowed, "this member cannot watch processes"}));

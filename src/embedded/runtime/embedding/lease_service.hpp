@@ -55,6 +55,7 @@ void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& 
 
 /// See TetherWitness::add().
 void add_witness(Groups& groups, const WitnessedRequest& request,
-                 std::shared_ptr<std::vector<UniqueFd>> descriptors, Groups::Callback<void> done);
+                 std::shared_ptr<std::vector<io::UniqueFd>> descriptors,
+                 Groups::Callback<void> done);
 
 }  // namespace rollcall::runtime

@@ -22,7 +22,7 @@ class OwnCandidates final : public lease::Backend {
   ~OwnCandidates() override { loop_->stop(); }
 
   static std::shared_ptr<lease::Scheduler> start(Groups& groups, std::unique_ptr<Groups> owner) {
-    const auto self = runtime::owned_by_this_process(new OwnCandidates(groups, std::move(owner)));
+    const auto self = io::owned_by_this_process(new OwnCandidates(groups, std::move(owner)));
     return {self, &self->scheduler_};
   }
 
@@ -49,8 +49,8 @@ class OwnCandidates final : public lease::Backend {
  private:
   std::unique_ptr<Groups> owner_;
   Groups& groups_;
-  std::shared_ptr<runtime::EventLoop> loop_ = std::make_shared<runtime::EventLoop>("rollcall-lead");
-  runtime::CallbackPool pool_{*loop_};
+  std::shared_ptr<io::EventLoop> loop_ = std::make_shared<io::EventLoop>("rollcall-lead");
+  io::CallbackPool pool_{*loop_};
   lease::Scheduler scheduler_{*loop_, pool_, *this};
 };
 
@@ -67,7 +67,7 @@ std::expected<std::shared_ptr<lease::Scheduler>, Error> runtime::GroupsImpl::sch
 
 std::expected<Candidate, Error> Candidate::create(Groups& groups, const CandidateOptions& options,
                                                   OnChange on_change) {
-  return runtime::or_error([&]() -> std::expected<Candidate, Error> {
+  return io::or_error([&]() -> std::expected<Candidate, Error> {
     auto* const member = dynamic_cast<runtime::GroupsImpl*>(&groups);
     const auto scheduler = member ? member->scheduler() : OwnCandidates::start(groups, nullptr);
     if (!scheduler) return std::unexpected(scheduler.error());

@@ -20,7 +20,7 @@ std::expected<Serving, Error> Agent::serving(const Service& service, PortCheck p
                    .outlasts_restart = false};
   hold.service.ttl = {};
   const auto release = [weak = std::weak_ptr(impl_), holder = hold.holder,
-                        fork = runtime::ForkMark()](void*) noexcept {
+                        fork = io::ForkMark()](void*) noexcept {
     try {
       const auto impl = fork.is_inherited() ? nullptr : weak.lock();
       if (!impl || impl->is_closed()) return;
@@ -31,7 +31,7 @@ std::expected<Serving, Error> Agent::serving(const Service& service, PortCheck p
       impl->command(change, [done](const auto&) { done->set_value(); });
       if (impl->may_wait()) answered.wait();
     } catch (...) {
-      runtime::report_exception("a service may stay registered");
+      io::report_exception("a service may stay registered");
     }
   };
   Serving held(serving_id(service), std::shared_ptr<void>(nullptr, release));

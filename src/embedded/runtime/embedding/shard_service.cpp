@@ -78,7 +78,7 @@ registry::SetWorker state_command(const LeaseHolder& worker, ShardMap::WorkerSta
 
 Duration stuck_time(const AgreementLoop& loop, const registry::Group& group, std::uint64_t worker) {
   const Instant since = loop.agreement().stuck_since(group.name(), worker);
-  return since == never ? Duration::zero() : current_instant() - since;
+  return since == never ? Duration::zero() : io::current_instant() - since;
 }
 
 void fill_shard_map(ShardMap& map, const registry::Group& group, const AgreementLoop& loop) {

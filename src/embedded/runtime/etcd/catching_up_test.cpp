@@ -59,7 +59,7 @@ class EtcdCatchingUpTest : public testing::Test, private FollowerHost, private R
   EtcdConfig config_{.servers = {server_.address()}, .snapshot_entries = 10};
   Client client_{io_, config_, nullptr};
   Follower follower_{io_, client_, keys_, *this, consensus::LogId{1, 1}};
-  Reads reads_{io_, client_, keys_, test_deadline, *this};
+  Reads reads_{io_, client_, keys_, io::test_deadline, *this};
   std::optional<std::uint64_t> end_seen_;
 
  private:

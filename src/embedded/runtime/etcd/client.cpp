@@ -62,10 +62,10 @@ struct Client::Call {
 };
 
 Client::Client(boost::asio::io_context& io, const EtcdConfig& config,
-               std::shared_ptr<TlsContext> tls)
+               std::shared_ptr<io::TlsContext> tls)
     : io_(io),
       entries_(config.servers),
-      servers_(std::make_shared<ServerList>(entries_.size())),
+      servers_(std::make_shared<io::ServerList>(entries_.size())),
       user_(config.user),
       password_(config.password),
       tls_(std::move(tls)) {}
@@ -128,15 +128,16 @@ void Client::attempt(const CallPtr& call) {
     idle_.pop_back();
     return prepare(call);
   }
-  call->link = open_link(std::min(connect_timeout, call->attempt_timeout),
-                         scope_.wrap([this, call](const std::expected<void, HttpError>& opened) {
-                           if (!opened) return on_link_failure(call, opened.error());
-                           prepare(call);
-                         }));
+  call->link =
+      open_link(std::min(connect_timeout, call->attempt_timeout),
+                scope_.wrap([this, call](const std::expected<void, io::HttpError>& opened) {
+                  if (!opened) return on_link_failure(call, opened.error());
+                  prepare(call);
+                }));
 }
 
-Client::LinkPtr Client::open_link(Duration timeout, HttpConnection::OnOpen on_open) {
-  LinkPtr link = make_http_connection(io_, tls_);
+Client::LinkPtr Client::open_link(Duration timeout, io::HttpConnection::OnOpen on_open) {
+  LinkPtr link = io::make_http_connection(io_, tls_);
   link->set_listed({.list = servers_, .index = server_});
   link->open(entries_[servers_->entry_of(server_)], timeout, std::move(on_open));
   return link;
@@ -151,13 +152,13 @@ void Client::prepare(const CallPtr& call) {
 void Client::ask_version(const CallPtr& call) {
   call->link->request(
       gateway_request("/version"), call->attempt_timeout,
-      scope_.wrap([this, call](const std::expected<HttpResponse, HttpError>& answer) {
+      scope_.wrap([this, call](const std::expected<io::HttpResponse, io::HttpError>& answer) {
         if (!answer) return on_link_failure(call, answer.error());
         on_version(call, *answer);
       }));
 }
 
-void Client::on_version(const CallPtr& call, const HttpResponse& answer) {
+void Client::on_version(const CallPtr& call, const io::HttpResponse& answer) {
   const std::optional<std::string> version = read_version(answer.body);
   if (!version) {
     const bool is_name_refused = answer.status == misdirected_status;
@@ -182,12 +183,13 @@ void Client::authenticate(const CallPtr& call) {
   call->link->request(
       gateway_request("/v3/auth/authenticate", authenticate_json(user_, password_)),
       call->attempt_timeout,
-      scope_.wrap([this, call](const std::expected<HttpResponse, HttpError>& answer) {
+      scope_.wrap([this, call](const std::expected<io::HttpResponse, io::HttpError>& answer) {
         on_authenticated(call, answer);
       }));
 }
 
-void Client::on_authenticated(const CallPtr& call, std::expected<HttpResponse, HttpError> answer) {
+void Client::on_authenticated(const CallPtr& call,
+                              std::expected<io::HttpResponse, io::HttpError> answer) {
   is_authenticating_ = false;
   if (!answer) {
     on_no_token(call, answer.error());
@@ -200,7 +202,7 @@ void Client::on_authenticated(const CallPtr& call, std::expected<HttpResponse, H
   for (const CallPtr& waiting : std::exchange(waiting_for_token_, {})) attempt(waiting);
 }
 
-void Client::on_no_token(const CallPtr& call, const HttpError& failure) {
+void Client::on_no_token(const CallPtr& call, const io::HttpError& failure) {
   const bool is_idle_link = call->is_reused;
   if (!was_closed_unanswered(failure) || is_idle_link) return on_link_failure(call, failure);
   give_server_up(call,
@@ -208,7 +210,7 @@ void Client::on_no_token(const CallPtr& call, const HttpError& failure) {
                          "user or password is wrong, or if authentication is disabled"});
 }
 
-void Client::on_user_refused(const CallPtr& call, const HttpResponse& answer) {
+void Client::on_user_refused(const CallPtr& call, const io::HttpResponse& answer) {
   const std::optional<Refusal> refusal = read_refusal(answer.body);
   if (refusal && says_users_are_off(*refusal)) {
     is_open_ = true;
@@ -224,14 +226,15 @@ void Client::on_user_refused(const CallPtr& call, const HttpResponse& answer) {
 
 void Client::send(const CallPtr& call) {
   call->token = token_;
-  call->link->request(gateway_request(call->path, call->body, token_), call->attempt_timeout,
-                      scope_.wrap([this, call](std::expected<HttpResponse, HttpError> answer) {
-                        if (!answer) return on_link_failure(call, answer.error());
-                        on_answer(call, *std::move(answer));
-                      }));
+  call->link->request(
+      gateway_request(call->path, call->body, token_), call->attempt_timeout,
+      scope_.wrap([this, call](std::expected<io::HttpResponse, io::HttpError> answer) {
+        if (!answer) return on_link_failure(call, answer.error());
+        on_answer(call, *std::move(answer));
+      }));
 }
 
-void Client::on_answer(const CallPtr& call, HttpResponse answer) {
+void Client::on_answer(const CallPtr& call, io::HttpResponse answer) {
   // A stream's error may come with status 200.
   if (answer.status != ok_status || answer.body.starts_with("{\"error\"")) {
     return on_refusal(call, answer);
@@ -242,7 +245,7 @@ void Client::on_answer(const CallPtr& call, HttpResponse answer) {
   finish(call, std::move(answer.body));
 }
 
-void Client::on_refusal(const CallPtr& call, const HttpResponse& answer) {
+void Client::on_refusal(const CallPtr& call, const io::HttpResponse& answer) {
   const std::optional<Refusal> refusal = read_refusal(answer.body);
   const Cure cure = refusal ? cure_of(*refusal) : Cure::other_server;
   if (cure == Cure::new_token && drop_token(call)) return prepare(call);
@@ -266,7 +269,7 @@ bool Client::drop_token(const CallPtr& call) {
   return true;
 }
 
-void Client::on_link_failure(const CallPtr& call, const HttpError& failure) {
+void Client::on_link_failure(const CallPtr& call, const io::HttpError& failure) {
   // Servers close connections that nobody uses, and those of some versions do so in place of
   // refusing a token.
   const bool may_be_token = !call->is_reused && !call->token.empty();
@@ -368,18 +371,18 @@ void Client::watch(const std::string& key, const std::string& end, Revision sinc
                    std::function<void(WatchNews)> news, std::function<void()> ended) {
   unwatch();
   watch_ended_ = std::move(ended);
-  const HttpRequest request = gateway_request("/v3/watch", watch_json(key, end, since), token_);
-  watch_ =
-      open_link(connect_timeout,
-                watch_scope_.wrap([this, request, news = std::move(news), round = round_,
-                                   server = server_](const std::expected<void, HttpError>& opened) {
-                  if (opened) return begin_watch(request, news);
-                  next_server(round, server, {.why = error_text(opened.error())});
-                  end_watch();
-                }));
+  const io::HttpRequest request = gateway_request("/v3/watch", watch_json(key, end, since), token_);
+  watch_ = open_link(
+      connect_timeout,
+      watch_scope_.wrap([this, request, news = std::move(news), round = round_,
+                         server = server_](const std::expected<void, io::HttpError>& opened) {
+        if (opened) return begin_watch(request, news);
+        next_server(round, server, {.why = error_text(opened.error())});
+        end_watch();
+      }));
 }
 
-void Client::begin_watch(const HttpRequest& request, std::function<void(WatchNews)> news) {
+void Client::begin_watch(const io::HttpRequest& request, std::function<void(WatchNews)> news) {
   read_lines(*watch_, request, 3s,
              watch_scope_.wrap([this, news = std::move(news)](std::string_view line) {
                std::optional<WatchNews> read = read_watch(line);

@@ -63,7 +63,8 @@ class Client {
   template <class Result>
   using Done = std::function<void(std::expected<Result, Failure>)>;
 
-  Client(boost::asio::io_context& io, const EtcdConfig& config, std::shared_ptr<TlsContext> tls);
+  Client(boost::asio::io_context& io, const EtcdConfig& config,
+         std::shared_ptr<io::TlsContext> tls);
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
@@ -87,31 +88,31 @@ class Client {
  private:
   struct Call;
   using CallPtr = std::shared_ptr<Call>;
-  using LinkPtr = std::shared_ptr<HttpConnection>;
+  using LinkPtr = std::shared_ptr<io::HttpConnection>;
   using Faults = std::map<std::size_t, ServerFault>;  // by server
 
   void call(std::string path, std::string body, const Patience& patience, Done<std::string> done);
   void attempt(const CallPtr& call);
-  [[nodiscard]] LinkPtr open_link(Duration timeout, HttpConnection::OnOpen on_open);
+  [[nodiscard]] LinkPtr open_link(Duration timeout, io::HttpConnection::OnOpen on_open);
   void prepare(const CallPtr& call);
   void ask_version(const CallPtr& call);
-  void on_version(const CallPtr& call, const HttpResponse& answer);
+  void on_version(const CallPtr& call, const io::HttpResponse& answer);
   void authenticate(const CallPtr& call);
-  void on_authenticated(const CallPtr& call, std::expected<HttpResponse, HttpError> answer);
-  void on_no_token(const CallPtr& call, const HttpError& failure);
-  void on_user_refused(const CallPtr& call, const HttpResponse& answer);
+  void on_authenticated(const CallPtr& call, std::expected<io::HttpResponse, io::HttpError> answer);
+  void on_no_token(const CallPtr& call, const io::HttpError& failure);
+  void on_user_refused(const CallPtr& call, const io::HttpResponse& answer);
   void send(const CallPtr& call);
-  void on_answer(const CallPtr& call, HttpResponse answer);
-  void on_refusal(const CallPtr& call, const HttpResponse& answer);
+  void on_answer(const CallPtr& call, io::HttpResponse answer);
+  void on_refusal(const CallPtr& call, const io::HttpResponse& answer);
   bool drop_token(const CallPtr& call);
-  void on_link_failure(const CallPtr& call, const HttpError& failure);
+  void on_link_failure(const CallPtr& call, const io::HttpError& failure);
   void give_server_up(const CallPtr& call, const ServerFault& fault);
   void move_stranded_calls();
   void finish(const CallPtr& call, std::expected<std::string, Failure> result);
   void keep_link(const CallPtr& call);
   static void drop_link(const CallPtr& call);
   void next_server(std::uint64_t round, std::size_t server, const ServerFault& fault);
-  void begin_watch(const HttpRequest& request, std::function<void(WatchNews)> news);
+  void begin_watch(const io::HttpRequest& request, std::function<void(WatchNews)> news);
   void end_watch();
   [[nodiscard]] std::string text_of(const Faults& faults) const;
   [[nodiscard]] bool needs_token() const { return !user_.empty() && token_.empty() && !is_open_; }
@@ -119,10 +120,10 @@ class Client {
   boost::asio::io_context& io_;
   Scope scope_;
   const std::vector<HostPort> entries_;
-  const std::shared_ptr<ServerList> servers_;
+  const std::shared_ptr<io::ServerList> servers_;
   const std::string user_;
   const std::string password_;
-  const std::shared_ptr<TlsContext> tls_;
+  const std::shared_ptr<io::TlsContext> tls_;
 
   std::size_t server_ = 0;
   /// Counts the changes of the server, so that calls that fail together change it once.

@@ -43,8 +43,8 @@ bool is_gone(const consensus::Peer& peer) {
 
 }  // namespace
 
-EtcdLog::EtcdLog(boost::asio::io_context& io, EtcdConfig config, std::shared_ptr<TlsContext> tls,
-                 LogHost& host)
+EtcdLog::EtcdLog(boost::asio::io_context& io, EtcdConfig config,
+                 std::shared_ptr<io::TlsContext> tls, LogHost& host)
     : io_(io),
       config_(std::move(config)),
       host_(host),

@@ -36,7 +36,7 @@ class EtcdLog final : public LogEngine,
   static constexpr std::size_t deposers_max = 3;
   static constexpr Duration look_interval = std::chrono::seconds(1);
 
-  EtcdLog(boost::asio::io_context& io, EtcdConfig config, std::shared_ptr<TlsContext> tls,
+  EtcdLog(boost::asio::io_context& io, EtcdConfig config, std::shared_ptr<io::TlsContext> tls,
           LogHost& host);
   ~EtcdLog() override;
 

@@ -68,7 +68,7 @@ bool says_answer_is_too_long(const Refusal& refusal) {
   return refusal.message.find("received message larger than max") != std::string::npos;
 }
 
-ServerFault fault_in(const HttpResponse& answer) {
+ServerFault fault_in(const io::HttpResponse& answer) {
   const std::optional<Refusal> refusal = read_refusal(answer.body);
   const std::string& said = refusal ? refusal->message : answer.body;
   const auto known = std::ranges::find_if(setup_faults, [&](const SetupFault& fault) {

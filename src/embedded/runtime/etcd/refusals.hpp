@@ -34,6 +34,6 @@ struct ServerFault {
   /// It runs and answers, but an operator must set it up differently.
   bool is_setup = false;
 };
-ServerFault fault_in(const HttpResponse& answer);
+ServerFault fault_in(const io::HttpResponse& answer);
 
 }  // namespace rollcall::runtime::etcd

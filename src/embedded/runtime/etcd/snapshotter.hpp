@@ -84,7 +84,7 @@ class Snapshotter {
   Follower& follower_;
   Scope scope_;
   SnapshotDownload download_;
-  Worker worker_{"rollcall-etcd", 1, Worker::AtEnd::finish, rethrow_on(io_)};
+  io::Worker worker_{"rollcall-etcd", 1, io::Worker::AtEnd::finish, io::rethrow_on(io_)};
 
   std::uint64_t term_ = 0;  // 0: does not lead
   bool is_under_way_ = false;

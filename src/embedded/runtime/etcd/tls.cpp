@@ -14,8 +14,8 @@ Error unusable(std::string_view field, const std::string& file, const std::strin
                                    "; allowed: a file in PEM format");
 }
 
-Error error_of(const TlsProblem& problem, const EtcdConfig& config) {
-  using About = TlsProblem::About;
+Error error_of(const io::TlsProblem& problem, const EtcdConfig& config) {
+  using About = io::TlsProblem::About;
   switch (problem.about) {
     case About::authorities:
       return unusable("registry-ca-file", config.ca_file, "etcd's CA", problem.what);
@@ -37,9 +37,9 @@ Error error_of(const TlsProblem& problem, const EtcdConfig& config) {
 
 }  // namespace
 
-std::expected<std::shared_ptr<TlsContext>, Error> make_tls(const EtcdConfig& config) {
+std::expected<std::shared_ptr<io::TlsContext>, Error> make_tls(const EtcdConfig& config) {
   if (!config.has_tls) return nullptr;
-  auto made = make_client_context(
+  auto made = io::make_client_context(
       {.certificate = config.cert_file, .key = config.key_file, .authorities = config.ca_file});
   if (!made) return std::unexpected(error_of(made.error(), config));
   return *std::move(made);

@@ -24,8 +24,8 @@ namespace asio = boost::asio;
 class EtcdTransportTest : public testing::Test {
  protected:
   EtcdTransportTest() {
-    std::optional<std::expected<void, HttpError>> opened;
-    link_->open(HostPort{"127.0.0.1", acceptor_.local_endpoint().port()}, test_deadline,
+    std::optional<std::expected<void, io::HttpError>> opened;
+    link_->open(HostPort{"127.0.0.1", acceptor_.local_endpoint().port()}, io::test_deadline,
                 [&opened](auto result) { opened = std::move(result); });
     acceptor_.async_accept(server_, [](boost::system::error_code) {});
     EXPECT_TRUE(run_until(io_, [&] { return opened.has_value() && server_.is_open(); }));
@@ -33,12 +33,12 @@ class EtcdTransportTest : public testing::Test {
   }
   ~EtcdTransportTest() override { link_->close(); }
 
-  void ask(Duration timeout = test_deadline) {
+  void ask(Duration timeout = io::test_deadline) {
     answer_.reset();
     link_->request(gateway_request("/v3/kv/put", "{}", "secret"), timeout,
                    [this](auto result) { answer_ = std::move(result); });
   }
-  void follow(Duration timeout = test_deadline) {
+  void follow(Duration timeout = io::test_deadline) {
     read_lines(
         *link_, gateway_request("/v3/watch", "{}"), timeout,
         [this](std::string_view line) { lines_.emplace_back(line); },
@@ -57,8 +57,8 @@ class EtcdTransportTest : public testing::Test {
 
   asio::io_context io_;
   asio::ip::tcp::socket server_{io_};
-  std::shared_ptr<HttpConnection> link_ = make_http_connection(io_, nullptr);
-  std::optional<std::expected<HttpResponse, HttpError>> answer_;
+  std::shared_ptr<io::HttpConnection> link_ = io::make_http_connection(io_, nullptr);
+  std::optional<std::expected<io::HttpResponse, io::HttpError>> answer_;
   std::vector<std::string> lines_;
   std::optional<std::string> ended_;
 

@@ -11,9 +11,9 @@ TEST(BoundSocketsTest, TakesOneFreePortForBoth) {
   const BoundSockets sockets = bound();
 
   EXPECT_NE(sockets.address.port, 0);
-  RawAddress tcp;
+  io::RawAddress tcp;
   ASSERT_EQ(::getsockname(sockets.tcp.get(), tcp.data(), &tcp.size), 0);
-  EXPECT_EQ(from_raw(tcp), sockets.address);
+  EXPECT_EQ(io::from_raw(tcp), sockets.address);
 }
 
 TEST(BoundSocketsTest, SaysWhichPortIsInUse) {
@@ -56,12 +56,13 @@ TEST(BoundSocketsTest, SaysThatAnAddressIsNotOfThisHost) {
 }
 
 TEST(BoundSocketsTest, FindsAnAddressToTellOthers) {
-  const Address v4 = default_route_address(Family::v4).value_or(routeless_address(Family::v4, {}));
+  const Address v4 =
+      default_route_address(io::Family::v4).value_or(routeless_address(io::Family::v4, {}));
 
   EXPECT_TRUE(v4.is_v4());
   EXPECT_FALSE(v4.is_unspecified());
   EXPECT_TRUE(bind_sockets(v4)) << "it is an address of this host";
-  EXPECT_FALSE(routeless_address(Family::v6, {}).is_unspecified());
+  EXPECT_FALSE(routeless_address(io::Family::v6, {}).is_unspecified());
 }
 
 TEST(BoundSocketsTest, TellsLoopbackFromOtherAddresses) {

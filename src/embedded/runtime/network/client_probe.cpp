@@ -39,20 +39,20 @@ tcp::endpoint to_endpoint(const Address& address) {
 
 /// One for all probes, made for the first that needs it: that loads OpenSSL, and reads the
 /// authorities that this machine trusts.
-const std::expected<std::shared_ptr<TlsContext>, TlsProblem>& shared_tls() {
-  static const auto made = make_client_context({});
+const std::expected<std::shared_ptr<io::TlsContext>, io::TlsProblem>& shared_tls() {
+  static const auto made = io::make_client_context({});
   return made;
 }
 
-TlsTerms terms_for(const ClientTarget& target) {
+io::TlsTerms terms_for(const ClientTarget& target) {
   return {.certificate = target.tls == schema::ClientTls::verified
-                             ? TlsTerms::Certificate::verified
-                             : TlsTerms::Certificate::unverified,
+                             ? io::TlsTerms::Certificate::verified
+                             : io::TlsTerms::Certificate::unverified,
           .protocol = target.type == CheckType::grpc ? "h2" : ""};
 }
 
 std::string broken_off(const error_code& error) {
-  const bool is_closed = error == asio::error::eof || tls_fault_of(error) == TlsFault::cut;
+  const bool is_closed = error == asio::error::eof || io::tls_fault_of(error) == io::TlsFault::cut;
   return is_closed ? "it closed the connection without an answer" : error.message();
 }
 
@@ -65,7 +65,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
         done_(std::move(done)) {}
 
   void begin(Resolver& resolver, Duration timeout) {
-    time_out_at(SteadyClock::now() + timeout);
+    time_out_at(io::SteadyClock::now() + timeout);
     resolver.resolve(destination(), [weak = weak_from_this()](const Resolved& addresses) {
       if (const auto self = weak.lock()) self->on_resolved(addresses);
     });
@@ -82,7 +82,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
     return "the DNS lookup of " + destination().host + " " + what;
   }
 
-  void time_out_at(SteadyClock::time_point deadline) {
+  void time_out_at(io::SteadyClock::time_point deadline) {
     timer_.expires_at(deadline);
     timer_.async_wait([weak = weak_from_this()](const error_code& error) {
       const auto self = weak.lock();
@@ -92,7 +92,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
 
   void on_timeout() {
     if (finding_) return end(*finding_);
-    const Duration late = SteadyClock::now() - timer_.expiry();
+    const Duration late = io::SteadyClock::now() - timer_.expiry();
     end(late > late_timeout ? Verdict::unknown : Verdict::missed,
         endpoints_.empty() ? lookup_error("got no answer in time") : "no answer in time");
   }
@@ -112,22 +112,22 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
 
   void on_connected(const error_code& error) {
     if (error || !done_) return end(Verdict::missed, error.message());
-    keep_from_children(socket_.native_handle());
+    io::keep_from_children(socket_.native_handle());
     if (target_.type == CheckType::tcp) return end(Verdict::well, "accepts connections");
     question_ =
         target_.type == CheckType::grpc ? make_grpc_question(target_) : make_http_question(target_);
     if (target_.type == CheckType::http) {
-      page_.emplace(HttpLimits{.head_bytes_max = answer_bytes_max});
+      page_.emplace(io::HttpLimits{.head_bytes_max = answer_bytes_max});
     }
     if (target_.tls == schema::ClientTls::none) {
-      stream_ = make_plain_stream(socket_);
+      stream_ = io::make_plain_stream(socket_);
       return ask();
     }
     const auto& tls = shared_tls();
     if (!tls) {
       return end(Verdict::unable, "TLS is not available to this agent: " + tls.error().what);
     }
-    stream_ = make_tls_stream(socket_, *tls, terms_for(target_));
+    stream_ = io::make_tls_stream(socket_, *tls, terms_for(target_));
     // The stream and its buffers are this probe's own, so it stays for as long as they are in use.
     stream_->shake_hands(target_.host_port.host,
                          [self = shared_from_this()](error_code failure, std::size_t) {
@@ -139,7 +139,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
     if (!error) return ask();
     const std::string objection = stream_->objection();
     if (!objection.empty()) return end(Verdict::missed, "its certificate is refused: " + objection);
-    const bool is_plain = tls_fault_of(error) == TlsFault::speaks_plain;
+    const bool is_plain = io::tls_fault_of(error) == io::TlsFault::speaks_plain;
     end(Verdict::missed, is_plain ? "it does not speak TLS" : "TLS: " + broken_off(error));
   }
 
@@ -170,7 +170,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
     skip_page(bytes);
     if (!finding_) {
       finding_ = question_->hear(bytes);
-      if (finding_) time_out_at(std::min(timer_.expiry(), SteadyClock::now() + page_time_max));
+      if (finding_) time_out_at(std::min(timer_.expiry(), io::SteadyClock::now() + page_time_max));
     }
     if (finding_) return page_ ? listen() : end(*finding_);
     if (heard_bytes_ >= answer_bytes_max) return end(Verdict::missed, "its answer is too long");
@@ -199,11 +199,11 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
   asio::steady_timer timer_;
   ClientTarget target_;
   std::vector<tcp::endpoint> endpoints_;
-  std::unique_ptr<ByteStream> stream_;
+  std::unique_ptr<io::ByteStream> stream_;
   std::unique_ptr<ClientQuestion> question_;
   std::optional<ClientQuestion::Finding> finding_;
   /// Finds the end of an HTTP answer. Empty when there is no more to wait for.
-  std::optional<HttpResponseParser> page_;
+  std::optional<io::HttpResponseParser> page_;
   std::string words_;
   std::array<char, probe_read_bytes_max> heard_{};
   std::size_t heard_bytes_ = 0;

@@ -27,7 +27,7 @@ struct DatagramBatch {
   struct Side {
     std::array<mmsghdr, size_max> heads{};
     std::array<iovec, size_max> parts{};
-    std::array<RawAddress, size_max> addresses{};
+    std::array<io::RawAddress, size_max> addresses{};
   };
 
   Side in;

@@ -18,7 +18,7 @@ ByteVector copy_of(Bytes bytes) {
 
 }  // namespace
 
-Exchanges::Exchanges(boost::asio::io_context& io, const LocalEnd& from, ExchangeHost& host)
+Exchanges::Exchanges(boost::asio::io_context& io, const io::LocalEnd& from, ExchangeHost& host)
     : io_(io),
       from_(from),
       host_(host),

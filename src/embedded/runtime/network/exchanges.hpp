@@ -29,7 +29,7 @@ class Exchanges {
   static constexpr Duration idle_time_max = std::chrono::seconds(30);
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  Exchanges(boost::asio::io_context& io, const LocalEnd& from, ExchangeHost& host);
+  Exchanges(boost::asio::io_context& io, const io::LocalEnd& from, ExchangeHost& host);
   ~Exchanges() { close_all(); }
   Exchanges(const Exchanges&) = delete;
   Exchanges& operator=(const Exchanges&) = delete;
@@ -55,7 +55,7 @@ class Exchanges {
   void fail_later(gossip::ExchangeId id, gossip::ExchangeError error);
 
   boost::asio::io_context& io_;
-  LocalEnd from_;
+  io::LocalEnd from_;
   ExchangeHost& host_;
   ByteBudget budget_;
   std::map<gossip::ExchangeId, std::shared_ptr<FrameStream>> streams_;

@@ -142,7 +142,7 @@ TEST_F(ExchangesTest, HearsWhatArrivedWhileTheProcessSlept) {
   peer.say(reply_);
 
   const auto wakes = std::chrono::steady_clock::now() + 500ms;
-  ASSERT_TRUE(eventually([&] { return std::chrono::steady_clock::now() > wakes; }));
+  ASSERT_TRUE(io::eventually([&] { return std::chrono::steady_clock::now() > wakes; }));
 
   ASSERT_TRUE(until_reported());
   EXPECT_EQ(host_.frames, std::vector<ByteVector>{reply_}) << host_.lines;
@@ -183,12 +183,12 @@ TEST_F(ExchangesTest, ConnectsFromTheAddressItIsBoundTo) {
   io_.restart();
   io_.run_for(1ms);
 
-  RawAddress from;
+  io::RawAddress from;
   pollfd wait{peer_.tcp.get(), POLLIN, 0};
   ASSERT_EQ(::poll(&wait, 1, 20'000), 1);
-  const UniqueFd fd(::accept4(peer_.tcp.get(), from.data(), &from.size, SOCK_CLOEXEC));
+  const io::UniqueFd fd(::accept4(peer_.tcp.get(), from.data(), &from.size, SOCK_CLOEXEC));
 
-  EXPECT_EQ(ip_text(from_raw(from)), "127.0.0.9");
+  EXPECT_EQ(ip_text(io::from_raw(from)), "127.0.0.9");
 }
 
 }  // namespace

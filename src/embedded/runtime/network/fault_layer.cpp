@@ -65,7 +65,7 @@ bool FaultLayer::hold_back(const LineFaults& line, Way way, const Address& peer,
   }
   if (is_reordered && held_.has_overtaken(way, peer)) return false;  // it overtakes
   HeldDatagram datagram{way, peer, {bytes.begin(), bytes.end()}};
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   bool has_room = false;
   if (is_delayed) {
     const Duration late = line.delay + prng_.between(Duration::zero(), line.jitter);
@@ -81,11 +81,11 @@ bool FaultLayer::hold_back(const LineFaults& line, Way way, const Address& peer,
 
 void FaultLayer::arm(boost::asio::steady_timer& timer, Instant due, void (FaultLayer::*then)()) {
   if (due == never) {
-    timer.expires_at(SteadyClock::time_point::min());  // which cancels, too
+    timer.expires_at(io::SteadyClock::time_point::min());  // which cancels, too
     return;
   }
-  if (timer.expiry() == to_steady(due)) return;  // set already
-  timer.expires_at(to_steady(due));
+  if (timer.expiry() == io::to_steady(due)) return;  // set already
+  timer.expires_at(io::to_steady(due));
   timer.async_wait([this, alive = alive_, then](const boost::system::error_code& error) {
     if (!error && *alive) (this->*then)();
   });
@@ -93,8 +93,8 @@ void FaultLayer::arm(boost::asio::steady_timer& timer, Instant due, void (FaultL
 
 void FaultLayer::on_datagrams_due() {
   if (freeze_) return;  // thaw() sets the timer anew
-  datagram_timer_.expires_at(SteadyClock::time_point::min());
-  const std::vector<HeldDatagram> due = held_.take_due(current_instant());
+  datagram_timer_.expires_at(io::SteadyClock::time_point::min());
+  const std::vector<HeldDatagram> due = held_.take_due(io::current_instant());
   const auto alive = alive_;
   for (const HeldDatagram& datagram : due) {
     if (datagram.way == Way::in) {
@@ -134,7 +134,7 @@ void FaultLayer::wait(const void* owner, std::function<void()> resume) {
   waiting_.insert_or_assign(owner, std::move(resume));
 }
 
-void FaultLayer::keep_open(const std::optional<Address>& peer, UniqueFd fd) {
+void FaultLayer::keep_open(const std::optional<Address>& peer, io::UniqueFd fd) {
   if (closed_.size() >= closed_kept_max) closed_.pop_front();
   closed_.push_back({peer, std::move(fd)});
 }
@@ -155,7 +155,7 @@ void FaultLayer::on_changed() {
 void FaultLayer::thaw() {
   freeze_ends_ = never;
   for (auto& call : std::exchange(frozen_, {})) boost::asio::post(io_, std::move(call));
-  datagram_timer_.expires_at(SteadyClock::time_point::min());
+  datagram_timer_.expires_at(io::SteadyClock::time_point::min());
   arm_datagrams();
 }
 
@@ -164,8 +164,8 @@ void FaultLayer::arm_ends() {
 }
 
 void FaultLayer::on_ends_due() {
-  const Instant now = current_instant();
-  end_timer_.expires_at(SteadyClock::time_point::min());
+  const Instant now = io::current_instant();
+  end_timer_.expires_at(io::SteadyClock::time_point::min());
   CheckedFaults ended;
   for (Fault& fault : rules_.end_overdue(now)) {
     ended.faults.push_back({std::move(fault), std::nullopt});

@@ -116,7 +116,7 @@ class FaultLayer {
   void wait(const void* owner, std::function<void()> resume);
   void forget(const void* owner) { waiting_.erase(owner); }
   /// Keeps a socket that was closed here open until the peer may see its end.
-  void keep_open(const std::optional<Address>& peer, UniqueFd fd);
+  void keep_open(const std::optional<Address>& peer, io::UniqueFd fd);
 
   // --- The member itself ---------------------------------------------------------------------
 
@@ -137,7 +137,7 @@ class FaultLayer {
 
   struct Closed {
     std::optional<Address> peer;
-    UniqueFd fd;
+    io::UniqueFd fd;
   };
 
   boost::asio::io_context& io_;

@@ -22,7 +22,7 @@ class FaultyEnd final : public FaultHost {
         faults_(io, Prng(7), *this) {}
 
   void set(std::vector<CheckedFault> faults, std::optional<Freeze> freeze = {}) {
-    faults_.set({std::move(faults), freeze}, current_instant());
+    faults_.set({std::move(faults), freeze}, io::current_instant());
   }
   void send(const Address& to, const std::string& text) {
     faults_.pass(Way::out, to, as_bytes(text),
@@ -41,7 +41,7 @@ class FaultyEnd final : public FaultHost {
   }
   void receive_late(const Address&, Bytes datagram) override {
     heard.emplace_back(as_text(datagram));
-    heard_at.push_back(current_instant());
+    heard_at.push_back(io::current_instant());
   }
   void on_faults_changed(std::string what) override { told = std::move(what); }
   [[nodiscard]] std::optional<Address> address_of(const LifeId&) const override { return {}; }
@@ -134,7 +134,7 @@ TEST_F(FaultLayerTest, CutsWhatComesIn) {
 TEST_F(FaultLayerTest, DelaysAndKeepsTheOrder) {
   constexpr Duration delay = 60ms;
   a_.set({{{.delay = delay}, {}}});
-  const Instant begin = current_instant();
+  const Instant begin = io::current_instant();
   send(3);
 
   ASSERT_TRUE(until_heard(3));
@@ -164,7 +164,7 @@ TEST_F(FaultLayerTest, Duplicates) {
 
 TEST_F(FaultLayerTest, LetsLaterOnesOvertake) {
   a_.set({{{.reorder = 1}, {}}});
-  const Instant begin = current_instant();
+  const Instant begin = io::current_instant();
   send(5);
 
   ASSERT_TRUE(until_heard(5));
@@ -218,7 +218,7 @@ TEST_F(FaultLayerTest, KeepsCallsWhileFrozenAndDelayedDatagramsToo) {
   int calls = 0;
 
   b_.set({}, Freeze{150ms});
-  const Instant begin = current_instant();
+  const Instant begin = io::current_instant();
   ASSERT_TRUE(b_.layer().is_frozen());
   b_.layer().after_thaw([&calls] { ++calls; });
   ASSERT_TRUE(until_heard(1));

@@ -30,9 +30,9 @@ class FaultStreamsTest : public testing::Test {
   FaultStreamsTest() { host_.fault_layer = &faults_; }
 
   void cut(const Address& peer, FaultDirection direction = FaultDirection::both) {
-    faults_.set({{{{.direction = direction, .cut = true}, peer}}, {}}, current_instant());
+    faults_.set({{{{.direction = direction, .cut = true}, peer}}, {}}, io::current_instant());
   }
-  void heal() { faults_.set({}, current_instant()); }
+  void heal() { faults_.set({}, io::current_instant()); }
   testing::AssertionResult until_reported(std::string_view line) {
     return run_until(io_, [&] { return host_.saw(line); });
   }
@@ -119,9 +119,9 @@ TEST_F(FaultStreamsTest, AnEncryptedStreamCanBeClosedAcrossACutDuringAWrite) {
   opener->seal(keys, peer_.address);
   bool is_connected = false;
   opener->connect({loopback()}, peer_.address, [&](auto failure) { is_connected = !failure; });
-  UniqueFd accepted;
+  io::UniqueFd accepted;
   ASSERT_TRUE(run_until(io_, [&] {
-    accepted = UniqueFd(::accept4(peer_.tcp.get(), nullptr, nullptr, SOCK_NONBLOCK));
+    accepted = io::UniqueFd(::accept4(peer_.tcp.get(), nullptr, nullptr, SOCK_NONBLOCK));
     return accepted.is_open();
   }));
   const auto acceptor = std::make_shared<FrameStream>(io_, budget, std::move(accepted), true);
@@ -222,7 +222,7 @@ TEST_F(FaultStreamsTest, AFrozenMemberDoesNothingAndIsNotConfusedAfterwards) {
   ASSERT_TRUE(run_until(io_, [&] { return asked.heard() == question_; }));
   let_pass();  // until the answer is waited for
 
-  faults_.set({{}, Freeze{400ms}}, current_instant());
+  faults_.set({{}, Freeze{400ms}}, io::current_instant());
   asked.say(answer_);
   const RawPeer asking = RawPeer::connect_to(own.address);
   asking.say(question_);

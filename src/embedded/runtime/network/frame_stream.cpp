@@ -37,7 +37,7 @@ constexpr std::size_t spare_bytes_max = std::size_t{16} << 10U;
 constexpr Duration finish_time_max = 1s;
 constexpr std::size_t finish_bytes_max = std::size_t{256} << 10U;
 
-constexpr KeepAlive frame_keep_alive{
+constexpr io::KeepAlive frame_keep_alive{
     .idle_seconds = 60, .interval_seconds = 5, .count = 3, .unacknowledged_ms_max = 75'000};
 
 StreamFailure failure_of(const error_code& error) {
@@ -81,9 +81,9 @@ FrameStream::FrameStream(asio::io_context& io, ByteBudget& budget)
       timer_(io),
       budget_(&budget) {}
 
-FrameStream::FrameStream(asio::io_context& io, ByteBudget& budget, UniqueFd fd, bool is_v4)
+FrameStream::FrameStream(asio::io_context& io, ByteBudget& budget, io::UniqueFd fd, bool is_v4)
     : FrameStream(io, budget) {
-  set_socket_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+  io::set_socket_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
   static_cast<void>(socket_.assign({.socket = std::move(fd)}, is_v4));
 }
 
@@ -122,18 +122,18 @@ void FrameStream::learn_peer(Bytes frame) {
 
 // --- Work ------------------------------------------------------------------------------------
 
-void FrameStream::connect(const LocalEnd& from, const Address& to, Done done) {
+void FrameStream::connect(const io::LocalEnd& from, const Address& to, Done done) {
   pass(Passage::connect, [this, from, to, done = std::move(done)]() mutable {
     start_connect(from, to, std::move(done));
   });
 }
 
-void FrameStream::start_connect(const LocalEnd& from, const Address& to, Done done) {
+void FrameStream::start_connect(const io::LocalEnd& from, const Address& to, Done done) {
   if (!from.reaches(to) || to.port == 0 || !open_for(from, to)) {
     post_failure(std::move(done), StreamFailure::unreachable);
     return;
   }
-  const RawAddress raw = to_raw(to, family_of(to));
+  const io::RawAddress raw = io::to_raw(to, io::family_of(to));
   asio::ip::tcp::endpoint endpoint;
   std::memcpy(endpoint.data(), raw.data(), raw.size);
   endpoint.resize(raw.size);
@@ -154,17 +154,17 @@ void FrameStream::on_connected(const error_code& error, Done done) {
   });
 }
 
-bool FrameStream::open_for(const LocalEnd& from, const Address& to) {
-  const Family family = family_of(to);
-  UniqueFd fd = open_socket(family, SOCK_STREAM);
+bool FrameStream::open_for(const io::LocalEnd& from, const Address& to) {
+  const io::Family family = io::family_of(to);
+  io::UniqueFd fd = io::open_socket(family, SOCK_STREAM);
   if (!fd.is_open()) return false;
-  set_socket_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+  io::set_socket_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
   if (const auto source = from.source_for(to)) {
     // The port is chosen at connect time, so that sources to several hosts can share one.
-    set_socket_option(fd.get(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
-    if (!bind_to(fd.get(), *source)) return false;
+    io::set_socket_option(fd.get(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
+    if (!io::bind_to(fd.get(), *source)) return false;
   }
-  return socket_.assign({.socket = std::move(fd)}, family == Family::v4);
+  return socket_.assign({.socket = std::move(fd)}, family == io::Family::v4);
 }
 
 void FrameStream::post_failure(Done done, StreamFailure failure) {
@@ -286,7 +286,7 @@ void FrameStream::arm(Duration duration) {
 }
 
 void FrameStream::on_timer() {
-  const auto lateness = SteadyClock::now() - timer_.expiry();
+  const auto lateness = io::SteadyClock::now() - timer_.expiry();
   // Set anew or cancelled after this call was queued.
   if (lateness < Duration::zero() || !on_expired_) return;
   if (lateness > pause_noticed && std::exchange(has_grace_, false)) return arm(pause_grace);
@@ -295,12 +295,12 @@ void FrameStream::on_timer() {
 
 void FrameStream::limit_backlog(std::size_t bytes, Duration time) {
   const int fd = socket_.raw().native_handle();
-  set_socket_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, static_cast<int>(bytes));
-  set_socket_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(time / 1ms));
+  io::set_socket_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, static_cast<int>(bytes));
+  io::set_socket_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(time / 1ms));
 }
 
 void FrameStream::detect_dead_host() {
-  set_keep_alive(socket_.raw().native_handle(), frame_keep_alive);
+  io::set_keep_alive(socket_.raw().native_handle(), frame_keep_alive);
 }
 
 void FrameStream::finish(std::function<void()> done) {

@@ -63,7 +63,7 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
 
   FrameStream(boost::asio::io_context& io, ByteBudget& budget);
   /// Takes over an accepted connection.
-  FrameStream(boost::asio::io_context& io, ByteBudget& budget, UniqueFd fd, bool is_v4);
+  FrameStream(boost::asio::io_context& io, ByteBudget& budget, io::UniqueFd fd, bool is_v4);
   ~FrameStream();
   FrameStream(const FrameStream&) = delete;
   FrameStream& operator=(const FrameStream&) = delete;
@@ -84,7 +84,7 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
   /// SealedSocket::greetings().
   [[nodiscard]] Bytes greetings() const { return socket_.greetings(); }
 
-  void connect(const LocalEnd& from, const Address& to, Done done);
+  void connect(const io::LocalEnd& from, const Address& to, Done done);
   void write(ByteVector frame, Done done);
   /// Reads one whole frame. Its bytes are valid until the next read(), wait_for_end() or finish(),
   /// also after close(). Calls on_head, if given, when the length of the frame is known.
@@ -130,11 +130,11 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
   void resume();
   [[nodiscard]] std::optional<Address> peer() const;
   void learn_peer(Bytes frame);
-  void start_connect(const LocalEnd& from, const Address& to, Done done);
+  void start_connect(const io::LocalEnd& from, const Address& to, Done done);
   void on_connected(const boost::system::error_code& error, Done done);
   void start_write(Done done);
   void give_frame(std::expected<Bytes, StreamFailure> frame, OnFrame done);
-  bool open_for(const LocalEnd& from, const Address& to);
+  bool open_for(const io::LocalEnd& from, const Address& to);
   void post_failure(Done done, StreamFailure failure);
   void read_body(std::size_t frame_bytes, OnFrame done);
   bool grow_for(std::size_t frame_bytes);

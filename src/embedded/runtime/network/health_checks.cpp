@@ -20,13 +20,13 @@ std::optional<Health> health_of(ClientProbe::Verdict verdict, HealthChecks::Subj
   return is_miss ? std::optional(Health::critical) : std::nullopt;
 }
 
-Health health_of(const CommandResult& result) {
+Health health_of(const io::CommandResult& result) {
   if (result.exit_code == 0) return Health::passing;
   return result.exit_code == 1 ? Health::warning : Health::critical;
 }
 
 /// The first line that it wrote, or how it ended.
-std::string note_of(const CommandResult& result) {
+std::string note_of(const io::CommandResult& result) {
   std::string line = result.output.substr(0, result.output.find('\n'));
   if (!line.empty()) return line;
   return result.exit_code ? "exit code " + std::to_string(*result.exit_code) : result.output;
@@ -44,7 +44,7 @@ HealthChecks::HealthChecks(boost::asio::io_context& io, Resolver& resolver, std:
 void HealthChecks::begin(const std::string& key, Plan plan) {
   end(key);
   const Duration delay_max = plan.subject == Subject::client ? plan.check.interval : Duration();
-  const Instant due = current_instant() + prng_.between(Duration::zero(), delay_max);
+  const Instant due = io::current_instant() + prng_.between(Duration::zero(), delay_max);
   due_.set(key, due);
   const bool is_starting = plan.subject == Subject::service && !plan.has_failed && !plan.has_passed;
   Check check{.plan = std::move(plan), .due = due, .starting_since = is_starting ? due : never};
@@ -56,7 +56,7 @@ void HealthChecks::hurry(const std::string& key) {
   const auto found = checks_.find(key);
   if (found == checks_.end() || found->second->successes > 0) return;
   Check& check = *found->second;
-  check.starting_since = current_instant();
+  check.starting_since = io::current_instant();
   if (check.is_running || check.misses == 0) return;  // a first probe is due already
   check.due = std::min(check.due, next_run(check, check.starting_since));
   due_.set(key, check.due);
@@ -96,7 +96,7 @@ void HealthChecks::cancel_probe(Check& check) {
 }
 
 void HealthChecks::start_due() {
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   while (probes_ < probes_max && due_.next() <= now) {
     const std::string key = *due_.take_due(now);
     start(key, checks_.at(key));
@@ -108,12 +108,12 @@ void HealthChecks::start_due() {
 void HealthChecks::start(const std::string& key, const std::shared_ptr<Check>& check) {
   constexpr double jitter = 0.1;
   const GroupCheck& plan = check->plan.check;
-  check->next_due = current_instant() + prng_.between(scaled(plan.interval, 1 - jitter),
-                                                      scaled(plan.interval, 1 + jitter));
+  check->next_due = io::current_instant() + prng_.between(scaled(plan.interval, 1 - jitter),
+                                                          scaled(plan.interval, 1 + jitter));
   check->is_running = true;
   const std::weak_ptr<Check> weak = check;
   if (plan.type == CheckType::command) {
-    const auto done = [this, key, weak](const CommandResult& result) {
+    const auto done = [this, key, weak](const io::CommandResult& result) {
       if (const auto own = weak.lock()) on_result(key, *own, health_of(result), note_of(result));
     };
     const bool is_taken = commands_.run({.line = plan.target, .timeout = plan.timeout}, done);
@@ -143,7 +143,7 @@ void HealthChecks::report_if_late(const Check& check, Instant now) {
 
 void HealthChecks::on_result(const std::string& key, Check& check, std::optional<Health> health,
                              const std::string& note) {
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   report_if_late(check, now);
   check.is_running = false;
   if (health && health != Health::critical) check.starting_since = never;
@@ -169,7 +169,7 @@ void HealthChecks::on_result(const std::string& key, Check& check, std::optional
 void HealthChecks::arm_timer() {
   if (probes_ >= probes_max || armed_for_ <= due_.next()) return;
   armed_for_ = due_.next();
-  timer_.expires_at(to_steady(armed_for_));  // cancels the previous wait
+  timer_.expires_at(io::to_steady(armed_for_));  // cancels the previous wait
   timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {
     if (error || !*alive) return;
     armed_for_ = never;

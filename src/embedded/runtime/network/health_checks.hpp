@@ -102,7 +102,7 @@ class HealthChecks {
 
   boost::asio::io_context& io_;
   Resolver& resolver_;
-  CommandPool commands_;
+  io::CommandPool commands_;
   Prng prng_;
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;

@@ -105,7 +105,7 @@ std::optional<Refusal> refusal_for(StreamFailure failure) {
 
 }  // namespace
 
-InboundStreams::InboundStreams(boost::asio::io_context& io, UniqueFd listener, StreamHost& host,
+InboundStreams::InboundStreams(boost::asio::io_context& io, io::UniqueFd listener, StreamHost& host,
                                Times times)
     : io_(io),
       listener_(io, listener.release()),
@@ -139,15 +139,15 @@ void InboundStreams::accept_some() {
 
 /// Returns whether to go on at once; if not, what wakes us next is set up.
 bool InboundStreams::accept_one() {
-  RawAddress raw;
-  UniqueFd fd = open_uninherited([&] {
+  io::RawAddress raw;
+  io::UniqueFd fd = io::open_uninherited([&] {
     return ::accept4(listener_.native_handle(), raw.data(), &raw.size,
                      SOCK_NONBLOCK | SOCK_CLOEXEC);
   });
   if (fd.is_open()) {
-    const Address from = from_raw(raw);
+    const Address from = io::from_raw(raw);
     if (!host_.hears_stream(from)) return true;
-    const bool is_own = local_address(fd.get()).ip == from.ip;
+    const bool is_own = io::local_address(fd.get()).ip == from.ip;
     admit(std::move(fd), is_own ? loopback_like(from) : from);
     return true;
   }
@@ -184,7 +184,7 @@ void InboundStreams::rest() {
   });
 }
 
-void InboundStreams::admit(UniqueFd fd, const Address& from) {
+void InboundStreams::admit(io::UniqueFd fd, const Address& from) {
   if (!make_room(from)) return turn_away(fd.get());
   const auto id = gossip::StreamId{next_id_++};
   auto stream = std::make_shared<FrameStream>(io_, budget_, std::move(fd), from.is_v4());

@@ -53,7 +53,7 @@ class InboundStreams {
   };
 
   /// Takes over a listening socket.
-  InboundStreams(boost::asio::io_context& io, UniqueFd listener, StreamHost& host, Times times);
+  InboundStreams(boost::asio::io_context& io, io::UniqueFd listener, StreamHost& host, Times times);
   ~InboundStreams() { close_all(); }
   InboundStreams(const InboundStreams&) = delete;
   InboundStreams& operator=(const InboundStreams&) = delete;
@@ -92,7 +92,7 @@ class InboundStreams {
   void on_no_descriptor();
   void refill_spare();
   void rest();
-  void admit(UniqueFd fd, const Address& from);
+  void admit(io::UniqueFd fd, const Address& from);
   void turn_away(int fd);
   bool make_room(const Address& from);
   bool evict_unproven();
@@ -116,7 +116,7 @@ class InboundStreams {
   StreamHost& host_;
   Times times_;
   ByteBudget budget_;
-  SpareDescriptors spare_;
+  io::SpareDescriptors spare_;
   /// There was no descriptor for a peer, and not all of the reserve are back.
   bool is_short_ = false;
   std::uint64_t next_id_ = 1;

@@ -56,7 +56,7 @@ class InboundStreamsTest : public testing::Test {
   boost::asio::io_context io_;
   RecordingHost host_;
   Address address_;
-  UniqueFd listener_;
+  io::UniqueFd listener_;
   std::optional<InboundStreams> streams_;
   const ByteVector ping_ = frame_of(wire::StreamPing{.target = {3, 4}});
   const ByteVector ack_ = frame_of(wire::StreamAck{.digest = 5});
@@ -237,7 +237,7 @@ class AllDescriptors {
     rlimit few = before_;
     few.rlim_cur = 128;
     ::setrlimit(RLIMIT_NOFILE, &few);
-    for (UniqueFd one(::dup(0)); one.is_open(); one = UniqueFd(::dup(0))) {
+    for (io::UniqueFd one(::dup(0)); one.is_open(); one = io::UniqueFd(::dup(0))) {
       taken_.push_back(std::move(one));
     }
   }
@@ -249,7 +249,7 @@ class AllDescriptors {
 
  private:
   rlimit before_{};
-  std::vector<UniqueFd> taken_;
+  std::vector<io::UniqueFd> taken_;
 };
 
 TEST_F(InboundStreamsTest, KeepsDescriptorsForMembersAndSaysOnceThatNoOtherIsLeft) {
@@ -269,7 +269,7 @@ TEST_F(InboundStreamsTest, LetsAMemberInWhereSilentStreamsHoldAllDescriptors) {
   listen({.accept_rest = 1h});
   AllDescriptors all;
   std::vector<RawPeer> silent;
-  for (std::size_t i = 0; i < 3 * SpareDescriptors::wanted; ++i) {
+  for (std::size_t i = 0; i < 3 * io::SpareDescriptors::wanted; ++i) {
     all.free_one();  // for our end
     silent.push_back(connect());
   }

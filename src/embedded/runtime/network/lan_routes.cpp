@@ -10,15 +10,15 @@ namespace {
 
 /// Of loopback only IPv4 reaches several listeners at once.
 bool is_of_no_use(const Address& address) {
-  return is_link_local(address) || (address.is_loopback() && !address.is_v4());
+  return io::is_link_local(address) || (address.is_loopback() && !address.is_v4());
 }
 
 /// A socket bound to one of the many loopback addresses sends from that.
 std::optional<Address> source_on(const ifaddrs& interface, const Address& bound) {
-  const auto own = ip_of(interface.ifa_addr);
+  const auto own = io::ip_of(interface.ifa_addr);
   if (!own || is_of_no_use(*own)) return std::nullopt;
   if (bound.is_unspecified()) {
-    return can_reach(family_of(bound), *own) ? own : std::nullopt;
+    return io::can_reach(io::family_of(bound), *own) ? own : std::nullopt;
   }
   Address wanted = bound;
   wanted.port = 0;
@@ -31,13 +31,14 @@ std::optional<Address> source_on(const ifaddrs& interface, const Address& bound)
 std::optional<Address> broadcast_on(const ifaddrs& interface, const Address& source) {
   if (!source.is_v4()) return std::nullopt;
   if (source.is_loopback()) return Address::v4(127, 255, 255, 255, 0);
-  return (interface.ifa_flags & IFF_BROADCAST) != 0 ? ip_of(interface.ifa_broadaddr) : std::nullopt;
+  return (interface.ifa_flags & IFF_BROADCAST) != 0 ? io::ip_of(interface.ifa_broadaddr)
+                                                    : std::nullopt;
 }
 
 }  // namespace
 
-Address lan_group(Family family, std::uint16_t port) {
-  if (family == Family::v4) return Address::v4(239, 255, 74, 20, port);
+Address lan_group(io::Family family, std::uint16_t port) {
+  if (family == io::Family::v4) return Address::v4(239, 255, 74, 20, port);
   return {{0xFF, 0x12, 0, 0, 0, 0, 0, 0, 'r', 'o', 'l', 'l', 'c', 'a', 'l', 'l'}, port};
 }
 

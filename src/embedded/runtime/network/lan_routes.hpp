@@ -14,7 +14,7 @@ namespace rollcall::runtime {
 /// Where members listen for those who look for them: an IPv4 group of the local scope (RFC 2365),
 /// an IPv6 group of the link (RFC 4291; its number is "rollcall" in ASCII), and, for networks that
 /// carry no multicast, the broadcast address of each. The port is Options::broadcast_port.
-Address lan_group(Family family, std::uint16_t port);
+Address lan_group(io::Family family, std::uint16_t port);
 
 /// One way to everybody on one network that this host is on.
 struct LanRoute {

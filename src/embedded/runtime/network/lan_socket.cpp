@@ -29,25 +29,25 @@ Error listen_error(const Address& address, int error) {
                 "member, or stop the process that has it",
             "broadcast-port"};
   }
-  return {ErrorCode::cannot_bind, where + os_text(error) + "; choose another --broadcast-port",
+  return {ErrorCode::cannot_bind, where + io::os_text(error) + "; choose another --broadcast-port",
           "broadcast-port"};
 }
 
-std::expected<UniqueFd, Error> listen(Family family, std::uint16_t port) {
+std::expected<io::UniqueFd, Error> listen(io::Family family, std::uint16_t port) {
   Address everywhere = Address::v4(0, 0, 0, 0, port);
-  if (family == Family::v6) everywhere = {{}, port};
-  UniqueFd fd = open_socket(family, SOCK_DGRAM);
+  if (family == io::Family::v6) everywhere = {{}, port};
+  io::UniqueFd fd = io::open_socket(family, SOCK_DGRAM);
   if (!fd.is_open()) return std::unexpected(listen_error(everywhere, errno));
-  set_socket_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
-  if (family == Family::v6) {
-    set_socket_option(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, 1);
-    set_socket_option(fd.get(), IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
+  io::set_socket_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
+  if (family == io::Family::v6) {
+    io::set_socket_option(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, 1);
+    io::set_socket_option(fd.get(), IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
   } else {
-    set_socket_option(fd.get(), IPPROTO_IP, IP_PKTINFO, 1);
+    io::set_socket_option(fd.get(), IPPROTO_IP, IP_PKTINFO, 1);
     // Only what was asked for, not what others on this host have joined.
-    set_socket_option(fd.get(), IPPROTO_IP, IP_MULTICAST_ALL, 0);
+    io::set_socket_option(fd.get(), IPPROTO_IP, IP_MULTICAST_ALL, 0);
   }
-  if (!bind_to(fd.get(), everywhere)) return std::unexpected(listen_error(everywhere, errno));
+  if (!io::bind_to(fd.get(), everywhere)) return std::unexpected(listen_error(everywhere, errno));
   return fd;
 }
 
@@ -68,15 +68,15 @@ unsigned interface_of(msghdr& head) {
   return 0;
 }
 
-bool join_group(int fd, Family family, unsigned interface) {
+bool join_group(int fd, io::Family family, unsigned interface) {
   const Address group = lan_group(family, 0);
   int result = -1;
-  if (family == Family::v6) {
-    const ipv6_mreq wanted{.ipv6mr_multiaddr = to_raw(group, family).storage.sin6_addr,
+  if (family == io::Family::v6) {
+    const ipv6_mreq wanted{.ipv6mr_multiaddr = io::to_raw(group, family).storage.sin6_addr,
                            .ipv6mr_interface = interface};
     result = ::setsockopt(fd, IPPROTO_IPV6, IPV6_JOIN_GROUP, &wanted, sizeof wanted);
   } else {
-    const ip_mreqn wanted{.imr_multiaddr = to_in_addr(group),
+    const ip_mreqn wanted{.imr_multiaddr = io::to_in_addr(group),
                           .imr_address = {},
                           .imr_ifindex = static_cast<int>(interface)};
     result = ::setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &wanted, sizeof wanted);
@@ -90,12 +90,12 @@ std::expected<LanListeners, Error> listen_on_lan(const Address& bound, std::uint
   LanListeners listeners{.v4 = {}, .v6 = {}, .port = port};
   const bool is_v6_alone = !bound.is_v4() && !bound.is_unspecified();
   if (!is_v6_alone) {
-    auto fd = listen(Family::v4, port);
+    auto fd = listen(io::Family::v4, port);
     if (!fd) return std::unexpected(std::move(fd).error());
     listeners.v4 = std::move(*fd);
   }
   if (!bound.is_v4()) {
-    auto fd = listen(Family::v6, port);
+    auto fd = listen(io::Family::v6, port);
     if (!fd) return std::unexpected(std::move(fd).error());
     listeners.v6 = std::move(*fd);
   }
@@ -111,7 +111,7 @@ LanSocket::LanSocket(boost::asio::io_context& io, LanListeners listeners, int me
       bound_(bound) {
   if (listeners.v4.is_open()) listeners_[0].assign(listeners.v4.release());
   if (listeners.v6.is_open()) listeners_[1].assign(listeners.v6.release());
-  set_socket_option(member_fd_, SOL_SOCKET, SO_BROADCAST, 1);
+  io::set_socket_option(member_fd_, SOL_SOCKET, SO_BROADCAST, 1);
 }
 
 void LanSocket::start(OnDatagram on_datagram) {
@@ -149,8 +149,8 @@ void LanSocket::join_groups() {
   // One that is gone took its memberships along; a new one may get its number.
   std::erase_if(joined_, [this](const auto& joined) { return !is_ours(joined.first); });
   for (const LanRoute& route : routes_) {
-    const Family family = family_of(route.source);
-    Descriptor& listener = listeners_.at(family == Family::v6 ? 1 : 0);
+    const io::Family family = io::family_of(route.source);
+    Descriptor& listener = listeners_.at(family == io::Family::v6 ? 1 : 0);
     const std::pair wanted(route.interface, family);
     if (!listener.is_open() || joined_.contains(wanted)) continue;
     if (join_group(listener.native_handle(), family, route.interface)) joined_.insert(wanted);
@@ -183,16 +183,16 @@ void LanSocket::receive_all(Descriptor& descriptor) {
 /// False when there is no more.
 bool LanSocket::receive_one(Descriptor& descriptor) {
   std::array<std::byte, DatagramBatch::datagram_bytes> buffer;  // NOLINT: the kernel fills it
-  alignas(cmsghdr) std::array<std::byte, packet_info_bytes> control{};
+  alignas(cmsghdr) std::array<std::byte, io::packet_info_bytes> control{};
   iovec part{buffer.data(), buffer.size()};
-  RawAddress from;
-  msghdr head = message_head(from, part, control);
+  io::RawAddress from;
+  msghdr head = io::message_head(from, part, control);
   const ssize_t size = ::recvmsg(descriptor.native_handle(), &head, MSG_DONTWAIT);
   if (size < 0) return false;
   const bool is_cut = (head.msg_flags & MSG_TRUNC) != 0;
   // A member that is bound to one network is not to be found on another.
   if (is_cut || !is_ours(interface_of(head))) return true;
-  on_datagram_(from_raw(from), Bytes(buffer).first(static_cast<std::size_t>(size)));
+  on_datagram_(io::from_raw(from), Bytes(buffer).first(static_cast<std::size_t>(size)));
   return true;
 }
 
@@ -202,9 +202,9 @@ bool LanSocket::cast(Bytes datagram) {
   if (!is_open_) return false;
   if (routes_.empty()) refresh();
   bool is_sent = false;
-  std::set<std::pair<unsigned, Family>> groups;
+  std::set<std::pair<unsigned, io::Family>> groups;
   for (const LanRoute& route : routes_) {
-    const Family family = family_of(route.source);
+    const io::Family family = io::family_of(route.source);
     if (groups.emplace(route.interface, family).second) {
       is_sent |= send(route, lan_group(family, port_), datagram);
     }
@@ -217,13 +217,14 @@ bool LanSocket::cast(Bytes datagram) {
 }
 
 bool LanSocket::send(const LanRoute& route, const Address& to, Bytes datagram) const {
-  const Family family = family_of(bound_);
-  RawAddress raw = to_raw(to, family);
+  const io::Family family = io::family_of(bound_);
+  io::RawAddress raw = io::to_raw(to, family);
   if (!to.is_v4()) raw.storage.sin6_scope_id = route.interface;
-  alignas(cmsghdr) std::array<std::byte, packet_info_bytes> control{};
+  alignas(cmsghdr) std::array<std::byte, io::packet_info_bytes> control{};
   iovec part{const_cast<std::byte*>(datagram.data()), datagram.size()};
-  const std::size_t size = write_packet_info(route.source, route.interface, family, control.data());
-  const msghdr head = message_head(raw, part, std::span(control).first(size));
+  const std::size_t size =
+      io::write_packet_info(route.source, route.interface, family, control.data());
+  const msghdr head = io::message_head(raw, part, std::span(control).first(size));
   return ::sendmsg(member_fd_, &head, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
 }
 

@@ -26,8 +26,8 @@ namespace rollcall::runtime {
 
 /// The sockets on the port where all members of a LAN listen; several members of one host share it.
 struct LanListeners {
-  UniqueFd v4;
-  UniqueFd v6;  // not open where the member has no IPv6
+  io::UniqueFd v4;
+  io::UniqueFd v6;  // not open where the member has no IPv6
   std::uint16_t port = 0;
 };
 
@@ -79,7 +79,7 @@ class LanSocket final : public std::enable_shared_from_this<LanSocket> {
   Address bound_;
   std::vector<LanRoute> routes_;
   /// Interface and family of each group that was joined.
-  std::set<std::pair<unsigned, Family>> joined_;
+  std::set<std::pair<unsigned, io::Family>> joined_;
   OnDatagram on_datagram_;
   bool is_open_ = true;
 };

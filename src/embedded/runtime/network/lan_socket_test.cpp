@@ -79,7 +79,7 @@ TEST_F(LanSocketTest, AnAnswerComesBackToTheMembersOwnSocket) {
   ASSERT_TRUE(one.lan->cast(bytes_of("?")));
   ASSERT_TRUE(run_until(io_, [&] { return !two.heard.empty(); }));
 
-  const RawAddress to = to_raw(two.heard.front().from, Family::v4);
+  const io::RawAddress to = io::to_raw(two.heard.front().from, io::Family::v4);
   ASSERT_EQ(::sendto(two.sockets.udp.get(), "!", 1, 0, to.data(), to.size), 1);
 
   char answer = 0;
@@ -176,8 +176,8 @@ TEST(LanAgentTest, MembersFindOneAnotherWithoutSeeds) {
   }
 
   for (const Agent& agent : agents) {
-    EXPECT_TRUE(eventually([&] { return agent.members().size() == 3; }));
-    EXPECT_TRUE(eventually([&] { return agent.status().phase == Phase::joined; }));
+    EXPECT_TRUE(io::eventually([&] { return agent.members().size() == 3; }));
+    EXPECT_TRUE(io::eventually([&] { return agent.status().phase == Phase::joined; }));
   }
 }
 
@@ -189,7 +189,7 @@ TEST(LanAgentTest, AnotherClusterOnTheSameLanIsLeftAlone) {
   auto two = Agent::create(other);
   ASSERT_TRUE(one && two);
 
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(io::eventually([&] {
     return one->status().phase == Phase::alone && two->status().phase == Phase::alone &&
            one->status().wrong_cluster > 0 && two->status().wrong_cluster > 0;
   }));

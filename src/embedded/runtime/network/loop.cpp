@@ -15,8 +15,8 @@ Loop::~Loop() = default;
 
 Loop::Impl::Impl() : state_(std::make_shared<State>()) {
   try {
-    thread_ = runtime::Thread("rollcall-loop", runtime::Thread::user_stack_bytes, [state = state_] {
-      runtime::is_member_thread = true;
+    thread_ = io::Thread("rollcall-loop", io::Thread::user_stack_bytes, [state = state_] {
+      io::is_member_thread = true;
       state->fail_stop.run(state->io);
     });
   } catch (const std::system_error&) {

@@ -32,8 +32,8 @@ class Loop::Impl {
   [[nodiscard]] boost::asio::io_context& io() { return state_->io; }
   [[nodiscard]] runtime::DatagramBatch& batch() { return state_->batch; }
   [[nodiscard]] runtime::Resolver& resolver() { return state_->resolver; }
-  [[nodiscard]] runtime::Worker& disk() { return state_->disk; }
-  [[nodiscard]] const runtime::FailStop& fail_stop() const { return state_->fail_stop; }
+  [[nodiscard]] io::Worker& disk() { return state_->disk; }
+  [[nodiscard]] const io::FailStop& fail_stop() const { return state_->fail_stop; }
   /// Whether the caller is on the loop's thread, which must never wait.
   [[nodiscard]] bool is_current() const { return thread_.is_current(); }
 
@@ -47,13 +47,12 @@ class Loop::Impl {
         io.get_executor()};
     runtime::DatagramBatch batch;
     runtime::Resolver resolver{io};
-    runtime::Worker disk{"rollcall-disk", disk_jobs_max, runtime::Worker::AtEnd::finish,
-                         runtime::rethrow_on(io)};
-    runtime::FailStop fail_stop;
+    io::Worker disk{"rollcall-disk", disk_jobs_max, io::Worker::AtEnd::finish, io::rethrow_on(io)};
+    io::FailStop fail_stop;
   };
 
   std::shared_ptr<State> state_;
-  runtime::Thread thread_;
+  io::Thread thread_;
 };
 
 }  // namespace rollcall

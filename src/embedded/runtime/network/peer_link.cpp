@@ -31,7 +31,7 @@ constexpr std::size_t kept_bytes_for_all = 4 * kept_bytes_max;
 /// A stream whose other end is gone must make way for a new one long before the system would think
 /// so: while a partition lasts, the system asks at ever longer intervals, and would stay silent for
 /// as long again after its end.
-constexpr KeepAlive link_keep_alive{
+constexpr io::KeepAlive link_keep_alive{
     .idle_seconds = 3, .interval_seconds = 1, .count = 3, .unacknowledged_ms_max = 3'000};
 /// What the system takes ahead of the network: little, so that a piece of a snapshot in it does not
 /// hold up what matters more.
@@ -45,7 +45,7 @@ PeerLinks::Link::Link(PeerLinks& owner, std::string peer, const Address& address
       address_(address),
       socket_(owner.io_),
       stall_timer_(owner.io_),
-      created_(current_instant()),
+      created_(io::current_instant()),
       heard_(created_),
       written_(heard_) {
   ++owner.links_;
@@ -131,9 +131,9 @@ void PeerLinks::Link::begin(AgreementStream stream) {
 
 bool PeerLinks::Link::take_over(Connection connection, bool is_v4) {
   const int fd = connection.socket.get();
-  set_socket_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
-  set_keep_alive(fd, link_keep_alive);
-  set_socket_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, unsent_bytes_max);
+  io::set_socket_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+  io::set_keep_alive(fd, link_keep_alive);
+  io::set_socket_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, unsent_bytes_max);
   return socket_.assign(std::move(connection), is_v4);
 }
 
@@ -185,7 +185,7 @@ void PeerLinks::Link::on_read(const Error& error, std::size_t bytes) {
   }
   if (error) return fail();
   end_ += bytes;
-  heard_ = current_instant();
+  heard_ = io::current_instant();
   const auto self = shared_from_this();
   // A link is read once between two turns, so small reads would let a busy peer's frames queue up.
   if (end_ == buffer_.size() && end_ < kept_bytes_max / 8) buffer_.resize(2 * end_);
@@ -222,7 +222,7 @@ void PeerLinks::Link::write(ByteVector bytes) {
   writing_ = bytes;
   if (repeats_) repeats_->shorten(writing_);
   const bool is_watched = stall_.next_deadline() != never;
-  stall_.on_write(std::move(bytes), writing_.size(), current_instant());
+  stall_.on_write(std::move(bytes), writing_.size(), io::current_instant());
   if (!is_watched) watch_progress();
   socket_.write(writing_, [self = shared_from_this()](const Error& error, std::size_t) {
     if (!self->is_closed()) self->on_written(error);
@@ -233,7 +233,7 @@ void PeerLinks::Link::on_written(const Error& error) {
   // While the peer is cut off, its host's word is not heard either; reading tells when it is.
   if (error && owner_->faults_of(*this).is_in_cut) return;
   if (error) return fail();
-  written_ = current_instant();
+  written_ = io::current_instant();
   writing_.clear();
   const std::size_t share = kept_bytes_for_all / (owner_->peers_.size() + 1);
   if (writing_.capacity() > std::min(kept_bytes_max, share)) free_memory(writing_);
@@ -245,13 +245,13 @@ const member::StallDetector& PeerLinks::Link::check_progress() {
   stall_.on_sample({.unacknowledged_bytes = tcp.unacknowledged_bytes + writing_.size(),
                     .is_retrying = tcp.is_retrying,
                     .rtt = tcp.rtt},
-                   current_instant());
+                   io::current_instant());
   return stall_;
 }
 
 void PeerLinks::Link::watch_progress() {
   if (stall_.next_deadline() == never) return;
-  stall_timer_.expires_at(to_steady(stall_.next_deadline()));
+  stall_timer_.expires_at(io::to_steady(stall_.next_deadline()));
   stall_timer_.async_wait([weak = weak_from_this()](const Error& error) {
     const auto self = weak.lock();
     if (error || !self || self->is_closed()) return;

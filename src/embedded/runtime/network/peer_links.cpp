@@ -55,7 +55,7 @@ bool append_frame(const consensus::Frame& frame, ByteVector& out) {
 }  // namespace
 
 std::size_t default_links_max() {
-  return static_cast<std::size_t>(std::max(descriptor_limit() / 2, 4096));
+  return static_cast<std::size_t>(std::max(io::descriptor_limit() / 2, 4096));
 }
 
 PeerLinks::PeerLinks(asio::io_context& io, const Setup& setup, PeerLinksHost& host)
@@ -226,9 +226,9 @@ void PeerLinks::adopt(AgreementStream stream) {
   if (peer.replacement) end(*peer.replacement);
   // A member opens a stream only when it has lost the others, unless both open at the same time.
   if (peer.theirs && peer.theirs->life() != stream.life) end(*peer.theirs);
-  const bool is_mine_lost = peer.mine && peer.mine->is_established() &&
-                            peer.mine->life() == stream.life &&
-                            peer.mine->created() + 2 * setup_.times.connect_max < current_instant();
+  const bool is_mine_lost =
+      peer.mine && peer.mine->is_established() && peer.mine->life() == stream.life &&
+      peer.mine->created() + 2 * setup_.times.connect_max < io::current_instant();
   if (peer.theirs || is_mine_lost) probe_others(peer);
   if (is_mine_lost) retire(peer, peer.mine);
   retire(peer, peer.theirs);
@@ -270,7 +270,7 @@ void PeerLinks::end(Link& link) {
 
 void PeerLinks::on_stalled(const Link& link) {
   Peer& peer = peer_of(link.peer());
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   if (peer.replacement || now < peer.next_replacement || links_ >= setup_.links_max) return;
   peer.next_replacement = now + member::StallDetector::stall_min;
   peer.replacement =
@@ -302,7 +302,7 @@ void PeerLinks::retire(Peer& peer, std::shared_ptr<Link>& link) {
 
 /// Connections often die together, and a write that found them one by one would wait for each.
 void PeerLinks::probe_others(const Peer& except) {
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   if (now < next_probe_) return;
   next_probe_ = now + link_probe_interval_min;
   for (const auto& [name, peer] : peers_) {
@@ -321,7 +321,7 @@ bool PeerLinks::make_room_for(const std::string& newcomer) {
       if (link != nullptr && (oldest == nullptr || link->used() < oldest->used())) oldest = link;
     }
   }
-  if (oldest == nullptr || oldest->used() + evicted_after_min > current_instant()) {
+  if (oldest == nullptr || oldest->used() + evicted_after_min > io::current_instant()) {
     asio::post(io_, [this, alive = alive_] {
       if (*alive) host_.on_links_full(setup_.links_max);
     });
@@ -344,7 +344,7 @@ void PeerLinks::arm_sweep() {
 
 /// Closes what is idle, and forgets whom there is nothing to say to.
 void PeerLinks::sweep() {
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   for (auto& [name, peer] : peers_) {
     for (std::shared_ptr<Link>* const place : {&peer.mine, &peer.theirs}) {
       const bool is_idle = *place && (*place)->is_established() && !(*place)->is_writing() &&

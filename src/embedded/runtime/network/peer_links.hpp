@@ -86,7 +86,7 @@ class PeerLinks {
     std::uint32_t cluster = 0;  // wire::cluster_hash() of its name
     std::string self;
     LifeId life;
-    LocalEnd from;
+    io::LocalEnd from;
     std::uint64_t seed = 0;
     Times times;
     /// What streams are sealed with; null: they are open.
@@ -126,7 +126,7 @@ class PeerLinks {
   struct Peer;
   struct KeptOpen {
     Address peer;
-    UniqueFd socket;
+    io::UniqueFd socket;
   };
 
   Peer& peer_of(const std::string& name);

@@ -98,9 +98,9 @@ void silence_connections_to(const Address& address) {
   const sock_fprog program{.len = 1, .filter = &drop};
   for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd")) {
     const int fd = std::stoi(entry.path().filename());
-    RawAddress peer;
+    io::RawAddress peer;
     if (::getpeername(fd, peer.data(), &peer.size) != 0) continue;
-    if (from_raw(peer) != address && local_address(fd) != address) continue;
+    if (io::from_raw(peer) != address && io::local_address(fd) != address) continue;
     ASSERT_EQ(::setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)), 0);
   }
 }

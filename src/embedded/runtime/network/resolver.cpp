@@ -34,7 +34,7 @@ void add(std::vector<Address>& addresses, const Address& address) {
 std::vector<Address> addresses_of(const addrinfo* list, std::uint16_t port) {
   std::vector<Address> addresses;
   for (const addrinfo* at = list; at != nullptr; at = at->ai_next) {
-    if (const auto ip = ip_of(at->ai_addr)) add(addresses, {ip->ip, port});
+    if (const auto ip = io::ip_of(at->ai_addr)) add(addresses, {ip->ip, port});
   }
   return addresses;
 }
@@ -173,7 +173,7 @@ void Resolver::resolve_locally(const HostPort& host_port, Ticket ticket) {
         if (host_port.port != 0 && is_localhost_name(host_port.host)) {
           return bring(loopback_addresses(host_port.port));
         }
-        PostGate::post(gate, [this, ticket] { resolve_by_dns(ticket); });
+        io::PostGate::post(gate, [this, ticket] { resolve_by_dns(ticket); });
       });
   if (!has_room) resolve_by_dns(ticket);
 }
@@ -203,7 +203,7 @@ void Resolver::resolve_by_dns(Ticket ticket) {
 
 Resolver::Done Resolver::answerer(Ticket ticket) {
   return [this, gate = gate_, ticket](Resolved result) {
-    PostGate::post(gate, [this, ticket, result = std::move(result)]() mutable {
+    io::PostGate::post(gate, [this, ticket, result = std::move(result)]() mutable {
       answer(ticket, std::move(result));
     });
   };

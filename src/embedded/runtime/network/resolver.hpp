@@ -78,7 +78,7 @@ class Resolver {
 
   /// One thread that looks up, and how many look-ups it has to do.
   struct Line {
-    Worker worker{"rollcall-names", queue_max / lines_max, Worker::AtEnd::abandon};
+    io::Worker worker{"rollcall-names", queue_max / lines_max, io::Worker::AtEnd::abandon};
     std::shared_ptr<std::atomic<std::size_t>> waiting =
         std::make_shared<std::atomic<std::size_t>>(0);
   };
@@ -94,8 +94,8 @@ class Resolver {
   LookUp look_up_;
   Ticket next_ticket_ = 1;
   std::map<Ticket, Waiting> waiting_;
-  std::shared_ptr<PostGate> gate_ = std::make_shared<PostGate>(io_);
-  Worker local_{"rollcall-hosts", local_queue_max, Worker::AtEnd::abandon};
+  std::shared_ptr<io::PostGate> gate_ = std::make_shared<io::PostGate>(io_);
+  io::Worker local_{"rollcall-hosts", local_queue_max, io::Worker::AtEnd::abandon};
   std::array<std::unique_ptr<Line>, lines_max> lines_;
 };
 

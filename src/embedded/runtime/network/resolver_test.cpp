@@ -120,7 +120,7 @@ TEST_F(ResolverTest, EndsWhileALookUpIsStuck) {
   }
   go_on.set_value();
 
-  EXPECT_EQ(is_gone.wait_for(test_deadline), std::future_status::ready);
+  EXPECT_EQ(is_gone.wait_for(io::test_deadline), std::future_status::ready);
   io_.restart();
   io_.run_for(1ms);
 }

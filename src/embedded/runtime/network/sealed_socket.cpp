@@ -254,9 +254,9 @@ Connection SealedSocket::release() {
   return {.socket = release_descriptor(), .line = std::move(line_), .key = std::move(key_)};
 }
 
-UniqueFd SealedSocket::release_descriptor() {
+io::UniqueFd SealedSocket::release_descriptor() {
   Error ignored;
-  return UniqueFd(socket_.release(ignored));
+  return io::UniqueFd(socket_.release(ignored));
 }
 
 bool SealedSocket::assign(Connection connection, bool is_v4) {

@@ -30,7 +30,7 @@ struct SealedLine {
 
 /// A connection that is taken from one place to another.
 struct Connection {
-  UniqueFd socket;                        // does not block
+  io::UniqueFd socket;                    // does not block
   std::unique_ptr<SealedLine> line = {};  // null where nothing is sealed
   HeldKey key = {};
 };
@@ -72,7 +72,7 @@ class SealedSocket {
   /// No operation may be under way.
   [[nodiscard]] Connection release();
   /// Gives away only the descriptor. The buffers stay, for handlers that are already queued.
-  [[nodiscard]] UniqueFd release_descriptor();
+  [[nodiscard]] io::UniqueFd release_descriptor();
   [[nodiscard]] bool assign(Connection connection, bool is_v4);
 
   static Error no_common_key();

@@ -46,7 +46,7 @@ class ResolverState {
 
   /// Asks this server alone; IPv4.
   void ask_only(const Address& server) {
-    const RawAddress raw = to_raw(server, Family::v4);
+    const io::RawAddress raw = io::to_raw(server, io::Family::v4);
     state_.nscount = 1;
     std::memcpy(&state_.nsaddr_list[0], raw.data(), sizeof state_.nsaddr_list[0]);
   }

@@ -190,7 +190,7 @@ class NameServer {
       pollfd waiting{.fd = sockets_.udp.get(), .events = POLLIN, .revents = 0};
       if (::poll(&waiting, 1, 20) != 1) continue;
       std::array<std::byte, 512> question{};
-      RawAddress from;
+      io::RawAddress from;
       const ssize_t size = ::recvfrom(sockets_.udp.get(), question.data(), question.size(), 0,
                                       from.data(), &from.size);
       if (size < 2) continue;
@@ -236,7 +236,7 @@ std::set<std::string> names_asked_by(const std::function<Resolved()>& look_up) {
     std::thread([&] {
       std::string domain = "search.example";
       res_init();
-      const RawAddress raw = to_raw(server.address(), Family::v4);
+      const io::RawAddress raw = io::to_raw(server.address(), io::Family::v4);
       std::memcpy(&_res.nsaddr_list[0], raw.data(), sizeof _res.nsaddr_list[0]);
       _res.nscount = 1;
       _res.dnsrch[0] = domain.data();

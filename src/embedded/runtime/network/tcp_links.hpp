@@ -18,7 +18,7 @@ namespace rollcall::runtime {
 class TcpLinks final : public LinkTransport {
  public:
   struct Setup {
-    LocalEnd from;
+    io::LocalEnd from;
     const gossip::Node& node;
     StreamHost& streams;
     LinkHost& host;

@@ -56,9 +56,9 @@ UdpSocket::UdpSocket(boost::asio::io_context& io, Setup setup, DatagramBatch& ba
 void UdpSocket::set_source(const std::optional<Address>& address) {
   flush();
   source_ = {};
-  if (!address || !can_reach(family_, *address)) return;
+  if (!address || !io::can_reach(family_, *address)) return;
   source_.is_v4 = address->is_v4();
-  source_.size = write_packet_info(*address, 0, family_, source_.bytes.data());
+  source_.size = io::write_packet_info(*address, 0, family_, source_.bytes.data());
 }
 
 std::size_t UdpSocket::receive_batch() {
@@ -83,7 +83,7 @@ bool UdpSocket::hears(const Address& from) {
 }
 
 bool UdpSocket::is_acceptable(std::size_t i) {
-  if (!allowed_.is_empty() && !hears(from_raw(batch_.in.addresses[i]))) return false;
+  if (!allowed_.is_empty() && !hears(io::from_raw(batch_.in.addresses[i]))) return false;
   if ((batch_.in.heads[i].msg_hdr.msg_flags & MSG_TRUNC) != 0) {
     ++counters_.cut;
     return false;
@@ -102,7 +102,7 @@ Bytes UdpSocket::received(std::size_t i) const {
 }
 
 void UdpSocket::send(const Address& to, Bytes bytes) {
-  if (!can_reach(family_, to) || to.port == 0) {
+  if (!io::can_reach(family_, to) || to.port == 0) {
     flush();  // this call does not fill the batch, yet its caller reuses a buffer for it
     report(to, gossip::Unreachable::network);
     return;
@@ -110,7 +110,7 @@ void UdpSocket::send(const Address& to, Bytes bytes) {
   if (queued_ == DatagramBatch::size_max) flush();
   // sendmmsg does not write through the pointer; its type is shared with recvmmsg.
   batch_.out.parts[queued_] = {const_cast<std::byte*>(bytes.data()), bytes.size()};
-  batch_.out.addresses[queued_] = to_raw(to, family_);
+  batch_.out.addresses[queued_] = io::to_raw(to, family_);
   msghdr& head = batch_.out.heads[queued_].msg_hdr;
   head.msg_namelen = batch_.out.addresses[queued_].size;
   const bool is_of_its_kind = source_.size > 0 && source_.is_v4 == to.is_v4();
@@ -149,7 +149,7 @@ std::size_t UdpSocket::on_send_error(std::size_t at, int error) {
   }
   retries_ = 0;
   const bool says_nothing = is_of_another || is_out_of_room(error) || error == EMSGSIZE;
-  if (!says_nothing) report(from_raw(batch_.out.addresses[at]), unreachable_kind(error));
+  if (!says_nothing) report(io::from_raw(batch_.out.addresses[at]), unreachable_kind(error));
   return 1;
 }
 
@@ -162,8 +162,8 @@ bool UdpSocket::read_one_error() {
   alignas(cmsghdr) std::array<std::byte, control_bytes> control{};
   std::byte payload{};
   iovec part{&payload, 1};
-  RawAddress to;
-  msghdr head = message_head(to, part, control);
+  io::RawAddress to;
+  msghdr head = io::message_head(to, part, control);
   if (::recvmsg(descriptor_.native_handle(), &head, MSG_ERRQUEUE | MSG_DONTWAIT) < 0) return false;
   const sock_extended_err error = find_error(head);
   const bool is_from_network =
@@ -171,7 +171,7 @@ bool UdpSocket::read_one_error() {
   const bool has_address = head.msg_namelen >= sizeof(sockaddr_in);
   // EMSGSIZE only tells the path's MTU; the system fragments from then on.
   if (is_from_network && has_address && error.ee_errno != EMSGSIZE) {
-    report(from_raw(to), unreachable_kind(static_cast<int>(error.ee_errno)));
+    report(io::from_raw(to), unreachable_kind(static_cast<int>(error.ee_errno)));
   }
   return true;
 }

@@ -48,8 +48,8 @@ class UdpSocket {
   };
 
   struct Setup {
-    UniqueFd fd;
-    Family family = Family::v4;
+    io::UniqueFd fd;
+    io::Family family = io::Family::v4;
     /// The local address to send from; nothing leaves it to the system.
     std::optional<Address> source;
     AllowList allowed = {};
@@ -77,7 +77,7 @@ class UdpSocket {
   std::size_t receive(OnDatagram&& on_datagram) {
     const std::size_t count = receive_batch();
     for (std::size_t i = 0; i < count; ++i) {
-      if (is_acceptable(i)) on_datagram(from_raw(batch_.in.addresses[i]), received(i));
+      if (is_acceptable(i)) on_datagram(io::from_raw(batch_.in.addresses[i]), received(i));
     }
     return count;
   }
@@ -122,7 +122,7 @@ class UdpSocket {
 
   /// A control message that names the local address to send from; empty if there is none.
   struct Source {
-    alignas(cmsghdr) std::array<std::byte, packet_info_bytes> bytes{};
+    alignas(cmsghdr) std::array<std::byte, io::packet_info_bytes> bytes{};
     std::size_t size = 0;
     bool is_v4 = false;
   };
@@ -130,7 +130,7 @@ class UdpSocket {
   boost::asio::posix::stream_descriptor descriptor_;
   Source source_;
   std::optional<Address> not_allowed_;
-  Family family_;
+  io::Family family_;
   AllowList allowed_;
   DatagramBatch& batch_;
   double drop_rate_;

@@ -229,7 +229,8 @@ TEST_F(UdpSocketTest, DropsEverythingAtADropRateOfOne) {
 TEST_F(UdpSocketTest, ReachesBothKindsFromADualStackSocket) {
   auto dual = bind_sockets(*parse_address("[::]:0"));
   if (!dual) GTEST_SKIP() << "no IPv6 here: " << dual.error().message;
-  UdpSocket socket(io_, {.fd = std::move(dual->udp), .family = Family::v6, .source = {}}, batch_);
+  UdpSocket socket(io_, {.fd = std::move(dual->udp), .family = io::Family::v6, .source = {}},
+                   batch_);
   End v4 = open();
   End v6 = open(loopback_v6());
 

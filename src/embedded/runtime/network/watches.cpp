@@ -14,7 +14,7 @@ constexpr std::size_t greeting_bytes_max = std::size_t{1} << 20U;
 
 }  // namespace
 
-Watches::Watches(boost::asio::io_context& io, const LocalEnd& from, StreamHost& host)
+Watches::Watches(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host)
     : io_(io),
       from_(from),
       host_(host),

@@ -26,7 +26,7 @@ class Watches {
   static constexpr std::size_t watches_max = 64;
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  Watches(boost::asio::io_context& io, const LocalEnd& from, StreamHost& host);
+  Watches(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host);
   ~Watches() { close_all(); }
   Watches(const Watches&) = delete;
   Watches& operator=(const Watches&) = delete;
@@ -45,7 +45,7 @@ class Watches {
   void fail_later(gossip::WatchId id);
 
   boost::asio::io_context& io_;
-  LocalEnd from_;
+  io::LocalEnd from_;
   StreamHost& host_;
   ByteBudget budget_;
   std::map<gossip::WatchId, std::shared_ptr<FrameStream>> streams_;

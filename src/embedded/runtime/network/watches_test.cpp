@@ -51,7 +51,7 @@ TEST_F(WatchesTest, TellsThatThePeerResetTheStream) {
 }
 
 TEST_F(WatchesTest, TellsThatAProcessWasKilled) {
-  peer_.tcp = UniqueFd(::dup(peer_.tcp.get()));  // a child gives up the library's own
+  peer_.tcp = io::UniqueFd(::dup(peer_.tcp.get()));  // a child gives up the library's own
   ChildProcess child([this] {
     pollfd wait{peer_.tcp.get(), POLLIN, 0};
     ::poll(&wait, 1, -1);

@@ -31,7 +31,7 @@ AddressWatch::Addresses host_addresses(std::uint16_t port) {
   if (::getifaddrs(&list) != 0) return {};
   AddressWatch::Addresses all;
   for (const ifaddrs* at = list; at != nullptr; at = at->ifa_next) {
-    auto address = ip_of(at->ifa_addr);
+    auto address = io::ip_of(at->ifa_addr);
     if (!address) continue;
     address->port = port;
     const Own own = (at->ifa_flags & IFF_RUNNING) != 0 ? Own::up : Own::down;
@@ -50,7 +50,7 @@ AddressWatch::AddressWatch(boost::asio::io_context& io, const gossip::Node& node
 
 std::error_code AddressWatch::start() {
   if (!setup_.chooses && advertised_.is_loopback()) return {};
-  UniqueFd fd(::socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE));
+  io::UniqueFd fd(::socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE));
   sockaddr_nl groups{};
   groups.nl_family = AF_NETLINK;
   groups.nl_groups =
@@ -120,12 +120,12 @@ std::optional<Address> AddressWatch::choose() const {
   }
   std::ranges::for_each(setup_.saved_peers, add);
 
-  const Family family = family_of(setup_.local.bound);
+  const io::Family family = io::family_of(setup_.local.bound);
   auto choice = address_towards(family, peers);
   if (!choice) choice = default_route_address(family);
   // Between two leases, a bridge for containers may be all that is left.
   if (!choice && peers.empty()) choice = routeless_address(family, {});
-  if (!choice || choice->is_loopback() || is_link_local(*choice)) return std::nullopt;
+  if (!choice || choice->is_loopback() || io::is_link_local(*choice)) return std::nullopt;
   choice->port = advertised_.port;
   return choice;
 }

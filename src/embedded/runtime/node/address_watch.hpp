@@ -28,7 +28,7 @@ class AddressWatch : public std::enable_shared_from_this<AddressWatch> {
   using Addresses = std::map<Address, gossip::HostNetwork>;
 
   struct Setup {
-    LocalEnd local;
+    io::LocalEnd local;
     bool chooses = false;
     std::vector<HostPort> seeds;
     std::vector<Address> saved_peers;

@@ -75,7 +75,7 @@ class DatagramPort {
   [[nodiscard]] LanSocket* lan() const { return lan_.get(); }
   [[nodiscard]] const std::shared_ptr<KeysInForce>& keys() const { return keys_; }
   [[nodiscard]] bool allows(const Address& from) const { return allowed_.allows(from); }
-  [[nodiscard]] bool reaches(const Address& to) const { return can_reach(family_, to); }
+  [[nodiscard]] bool reaches(const Address& to) const { return io::can_reach(family_, to); }
   [[nodiscard]] std::uint64_t foreign() const { return sealed_ ? sealed_->refused() : 0; }
   [[nodiscard]] const MessageTally::Traffic& traffic() const { return messages_.traffic(); }
 
@@ -84,7 +84,7 @@ class DatagramPort {
   void enqueue(const Address& to, Bytes datagram, gossip::LinkId link);
   void transmit(const Address& to, Bytes sealed, gossip::LinkId link);
 
-  Family family_;
+  io::Family family_;
   FaultLayer* faults_;
   std::shared_ptr<KeysInForce> keys_;
   std::optional<SealedDatagrams> sealed_;

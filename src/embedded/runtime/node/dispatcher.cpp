@@ -40,8 +40,8 @@ Subscription Dispatcher::subscribe(std::function<void(const Event&)> callback) {
   has_subscribed_ = true;
   wake();  // an event may have come meanwhile
   auto* const slot = &subscriber->slot;
-  return Subscription(
-      end_on_release(std::shared_ptr<CallbackSlot<const Event&>>(std::move(subscriber), slot)));
+  return Subscription(io::end_on_release(
+      std::shared_ptr<io::CallbackSlot<const Event&>>(std::move(subscriber), slot)));
 }
 
 /// Starts the thread if it does not run yet.
@@ -50,15 +50,16 @@ void Dispatcher::wake() {
   const std::lock_guard lock(thread_mutex_);
   if (thread_.is_running() || is_closing(*state_)) return;
   try {
-    thread_ = Thread("rollcall-events", Thread::user_stack_bytes, [state = state_] {
-      rerun_after_exceptions({}, [&state] {
+    thread_ = io::Thread("rollcall-events", io::Thread::user_stack_bytes, [state = state_] {
+      io::rerun_after_exceptions({}, [&state] {
         note_news(*state);
         run(*state);
       });
     });
   } catch (const std::system_error&) {
     if (std::exchange(has_reported_, true)) return;
-    std::fprintf(stderr, "rollcall: events are delayed: %s\n", exception_error().message.c_str());
+    std::fprintf(stderr, "rollcall: events are delayed: %s\n",
+                 io::exception_error().message.c_str());
   }
 }
 
@@ -126,7 +127,7 @@ void Dispatcher::close() {
     state_->closing = true;
     state_->wake.notify_one();
   }
-  Thread ending;
+  io::Thread ending;
   {
     const std::lock_guard lock(thread_mutex_);
     ending = std::move(thread_);

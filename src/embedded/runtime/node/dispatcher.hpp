@@ -45,7 +45,7 @@ class Dispatcher {
         : slot(std::move(callback)),
           seen(newest) {}
 
-    CallbackSlot<const Event&> slot;
+    io::CallbackSlot<const Event&> slot;
     std::uint64_t seen;  // the dispatcher's thread only, once it is in the list
   };
   /// Shared with the thread, which outlives the dispatcher when a callback destroys it.
@@ -68,7 +68,7 @@ class Dispatcher {
   std::atomic<bool> has_subscribed_ = false;
   std::mutex thread_mutex_;
   bool has_reported_ = false;  // that the thread could not start
-  Thread thread_;
+  io::Thread thread_;
   Subscription waker_;  // last: it uses the others
 };
 

@@ -35,7 +35,8 @@ TEST_F(DispatcherTest, GivesEachSubscriberEveryLaterEventInOrder) {
 
   for (int i = 0; i < 20; ++i) {
     append(2);
-    ASSERT_TRUE(eventually([&] { return last_a == log_->newest() && last_b == log_->newest(); }));
+    ASSERT_TRUE(
+        io::eventually([&] { return last_a == log_->newest() && last_b == log_->newest(); }));
   }
 
   EXPECT_TRUE(is_in_order);
@@ -56,11 +57,11 @@ TEST_F(DispatcherTest, TellsASlowSubscriberHowManyItMissed) {
     seen.push_back(std::to_string(event.index) + " " + event.message);
   });
   append(1);
-  ASSERT_TRUE(eventually([&] { return is_held.load(); }));
+  ASSERT_TRUE(io::eventually([&] { return is_held.load(); }));
 
   append(20);
   go_on.set_value();
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(io::eventually([&] {
     const std::lock_guard lock(mutex);
     return !seen.empty() && seen.back() == "21 ";
   }));
@@ -88,7 +89,7 @@ TEST_F(DispatcherTest, ASubscriberMayEndItself) {
 
   append(2);
 
-  ASSERT_TRUE(eventually([&] { return other == 2; }));
+  ASSERT_TRUE(io::eventually([&] { return other == 2; }));
   EXPECT_EQ(calls, 1);
 }
 
@@ -102,7 +103,7 @@ TEST_F(DispatcherTest, EndingASubscriptionWaitsForTheCallUnderWay) {
     is_inside = false;
   }));
   append(1);
-  ASSERT_TRUE(eventually([&] { return is_inside.load(); }));
+  ASSERT_TRUE(io::eventually([&] { return is_inside.load(); }));
 
   std::thread helper([&go_on] { go_on.set_value(); });
   subscription.reset();
@@ -120,7 +121,7 @@ TEST_F(DispatcherTest, MayBeClosedFromACallback) {
 
   append(1);
 
-  EXPECT_EQ(closed.get_future().wait_for(test_deadline), std::future_status::ready);
+  EXPECT_EQ(closed.get_future().wait_for(io::test_deadline), std::future_status::ready);
 }
 
 TEST_F(DispatcherTest, TakesNobodyOnceItIsClosed) {

@@ -78,7 +78,7 @@ class EventLog {
   /// By index modulo the size. Readers share an unpacked event while one of them holds it.
   mutable std::array<std::weak_ptr<const Event>, 64> in_use_;
   std::size_t bytes_ = 0;
-  Subscribers<> wakers_;
+  io::Subscribers<> wakers_;
 };
 
 }  // namespace rollcall::runtime

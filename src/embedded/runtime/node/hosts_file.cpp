@@ -31,7 +31,7 @@ std::string trimmed(std::string line) {
 std::unexpected<HostsProblem> unreadable_hosts() {
   return std::unexpected(
       HostsProblem{.line = 0,
-                   .message = "cannot be read: " + os_text(errno) +
+                   .message = "cannot be read: " + io::os_text(errno) +
                               "; give a file with one HOST or HOST:PORT per line"});
 }
 
@@ -107,7 +107,7 @@ HostsFile::HostsFile(std::string path, std::vector<HostPort> as_read)
     : path_(std::move(path)),
       kept_(std::make_shared<Kept>(Kept{.hosts = std::move(as_read), .trouble = {}})) {}
 
-void HostsFile::read(Worker& disk, boost::asio::io_context& io, const Done& done) {
+void HostsFile::read(io::Worker& disk, boost::asio::io_context& io, const Done& done) {
   const bool has_room = disk.post([path = path_, kept = kept_, &io, done] {
     auto found = read_hosts_file(path);
     boost::asio::post(io, [path, kept, done, found = std::move(found)]() mutable {

@@ -48,7 +48,7 @@ class HostsFile {
   HostsFile(std::string path, std::vector<HostPort> as_read);
 
   /// The worker and the io_context must outlive what is posted to them.
-  void read(Worker& disk, boost::asio::io_context& io, const Done& done);
+  void read(io::Worker& disk, boost::asio::io_context& io, const Done& done);
 
  private:
   /// What the last read found, shared with the one that is under way.

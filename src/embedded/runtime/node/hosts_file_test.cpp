@@ -31,7 +31,7 @@ class HostsFileTest : public testing::Test {
   ScratchDirectory scratch_;
   std::string path_ = (scratch_.path() / "hosts").string();
   boost::asio::io_context io_;
-  Worker disk_{"test-disk", 16, Worker::AtEnd::finish};
+  io::Worker disk_{"test-disk", 16, io::Worker::AtEnd::finish};
   std::vector<HostPort> hosts_;
   std::string warning_;
   bool is_read_ = false;
@@ -145,8 +145,8 @@ TEST_F(HostsFileTest, AMemberJoinsWhoIsWrittenIntoItsFileLater) {
   options.hosts_file = path_;
   auto late = Agent::create(options);
   ASSERT_TRUE(late) << late.error().message;
-  EXPECT_TRUE(eventually([&] { return late->status().phase == Phase::alone; }));
-  EXPECT_TRUE(eventually([&] { return late->status().join_stage == JoinStage::waiting; }));
+  EXPECT_TRUE(io::eventually([&] { return late->status().phase == Phase::alone; }));
+  EXPECT_TRUE(io::eventually([&] { return late->status().join_stage == JoinStage::waiting; }));
   options.name = "first";
   options.hosts_file.clear();
   auto first = Agent::create(options);
@@ -154,8 +154,8 @@ TEST_F(HostsFileTest, AMemberJoinsWhoIsWrittenIntoItsFileLater) {
 
   write(first->address() + "\n");
 
-  EXPECT_TRUE(eventually([&] { return late->members().size() == 2; }));
-  EXPECT_TRUE(eventually([&] { return late->status().join_stage == JoinStage::none; }));
+  EXPECT_TRUE(io::eventually([&] { return late->members().size() == 2; }));
+  EXPECT_TRUE(io::eventually([&] { return late->status().join_stage == JoinStage::none; }));
 }
 
 TEST_F(HostsFileTest, AMemberDoesNotStartWithABadFile) {

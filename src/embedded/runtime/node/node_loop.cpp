@@ -43,7 +43,7 @@ std::string name_of_check(const member::CheckKey& key) {
 
 NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, const std::shared_ptr<NoticeBoard>& board)
     : loop_(loop),
-      member_(setup.member, current_instant(), std::chrono::system_clock::now()),
+      member_(setup.member, io::current_instant(), std::chrono::system_clock::now()),
       faults_(setup.allow_faults ? new FaultLayer(loop.io(), Prng(setup.member.seed + 2), *this)
                                  : nullptr),
       datagrams_(loop, node(),
@@ -130,7 +130,7 @@ void NodeLoop::stop(std::function<void()> done) {
   if (is_stopped_) return store_.close(std::move(done));
   disconnect();
   member::Effects last;
-  member_.stop(current_instant(), last);
+  member_.stop(io::current_instant(), last);
   for (member::Effect& effect : last.own) {
     if (auto* const value = std::get_if<member::Persist>(&effect)) perform(*value);
     if (const auto* const answer = std::get_if<member::Done>(&effect)) {
@@ -306,10 +306,10 @@ void NodeLoop::wait_for_datagrams() {
 void NodeLoop::receive_all() {
   UdpSocket& socket = datagrams_.socket();
   for (std::size_t batch = 0; batch < batches_per_wake_max && !is_stopped_; ++batch) {
-    Instant now = current_instant();
+    Instant now = io::current_instant();
     const std::size_t count = socket.receive([this, &now](const Address& from, Bytes datagram) {
       if (!datagrams_.take_quic(from, datagram)) return receive(from, datagram, now);
-      now = current_instant();  // that was an input of its own
+      now = io::current_instant();  // that was an input of its own
     });
     if (const auto dropped = socket.take_not_allowed()) warn_not_allowed(*dropped);
     if (count > 0 || socket.has_reports()) perform_effects();
@@ -361,7 +361,7 @@ void NodeLoop::report_unreachable() {
 
 /// Returns whether it warned: once in ten minutes at most.
 bool NodeLoop::warn_not_allowed(const Address& from) {
-  const Instant now = current_instant();
+  const Instant now = io::current_instant();
   if (now < next_allow_warning_) return false;
   next_allow_warning_ = now + std::chrono::minutes(10);
   warn("dropped traffic from " + to_text(from) +
@@ -376,16 +376,16 @@ bool NodeLoop::warn_not_allowed(const Address& from) {
 void NodeLoop::arm_timer() {
   const Instant deadline = std::min(member_.next_deadline(), publisher_.next_deadline());
   if (timer_.is_catching_up || deadline == never) return;
-  if (timer_.armed_for <= deadline && deadline - timer_.armed_for < early_max) return;
+  if (timer_.armed_for <= deadline && deadline - timer_.armed_for < io::early_max) return;
   timer_.armed_for = deadline;
-  timer_.timer.expires_at(to_steady(deadline));  // cancels the previous wait
+  timer_.timer.expires_at(io::to_steady(deadline));  // cancels the previous wait
   timer_.timer.async_wait([self = shared_from_this()](const boost::system::error_code& error) {
     if (!error) self->when_thawed([loop = self.get()] { loop->on_timer(); });
   });
 }
 
 void NodeLoop::on_timer() {
-  const bool is_late = current_instant() - late_timer >= std::exchange(timer_.armed_for, never);
+  const bool is_late = io::current_instant() - late_timer >= std::exchange(timer_.armed_for, never);
   if (!is_late) return on_deadline();
   // The process slept. What else has arrived meanwhile is in the queue before this.
   timer_.is_catching_up = true;
@@ -418,7 +418,7 @@ void NodeLoop::perform(const gossip::StartExchange& effect) {
     return exchanges_.start(effect.id, effect.to, effects_.bytes(effect.frame), effect.timeout);
   }
   const auto question = [this, id = effect.id](Bytes handshake) {
-    return member_.question(id, handshake, current_instant());
+    return member_.question(id, handshake, io::current_instant());
   };
   exchanges_.start(effect.id, effect.to, question, effect.timeout);
 }
@@ -493,7 +493,7 @@ void NodeLoop::perform(const member::StartCheck& effect) {
   };
   const auto on_late = [this] {
     warn("health checks run late, so the health of services may be out of date: only " +
-         std::to_string(CommandPool::at_once_max) + " commands and " +
+         std::to_string(io::CommandPool::at_once_max) + " commands and " +
          std::to_string(HealthChecks::probes_max) +
          " connections run at a time; shorten timeouts or lengthen intervals");
     publish();
@@ -580,15 +580,15 @@ void NodeLoop::on_agreement_stream(AgreementStream stream) {
 // --- Calls from other threads ----------------------------------------------------------------
 
 void NodeLoop::command(member::Command command, OnDone done) {
-  post([this, command = std::move(command), done = always_answered(std::move(done))]() mutable {
+  post([this, command = std::move(command), done = io::always_answered(std::move(done))]() mutable {
     execute(member::CommandId{++last_command_}, command, std::move(done));
   });
 }
 
 void NodeLoop::query(Query query, QueryHooks hooks) {
-  hooks.on_answer = shielded(std::move(hooks.on_answer));
-  hooks.on_part = shielded(std::move(hooks.on_part));
-  hooks.done = always_answered(std::move(hooks.done));
+  hooks.on_answer = io::shielded(std::move(hooks.on_answer));
+  hooks.on_part = io::shielded(std::move(hooks.on_part));
+  hooks.done = io::always_answered(std::move(hooks.done));
   post([this, query = std::move(query), hooks = std::move(hooks)]() mutable {
     const member::CommandId id{++last_command_};
     const member::StartQuery start{std::move(query), hooks.on_part != nullptr};
@@ -614,7 +614,7 @@ void NodeLoop::submit(member::Command command) {
 }
 
 void NodeLoop::inspect(std::function<void(const member::LocalMember*)> look) {
-  post([this, look = shielded(std::move(look))] { look(is_stopped_ ? nullptr : &member_); });
+  post([this, look = io::shielded(std::move(look))] { look(is_stopped_ ? nullptr : &member_); });
 }
 
 void NodeLoop::tell(std::vector<AgreementNews> news) {
@@ -633,11 +633,11 @@ void NodeLoop::tell(std::vector<AgreementNews> news) {
 // --- Injected faults -------------------------------------------------------------------------
 
 void NodeLoop::set_faults(CheckedFaults faults, std::function<void(bool)> done) {
-  post([this, faults = std::move(faults), done = shielded(std::move(done))]() mutable {
+  post([this, faults = std::move(faults), done = io::shielded(std::move(done))]() mutable {
     if (is_stopped_) return done(false);
     const std::string what = describe(faults);
     const bool was_on = faults_->any();
-    faults_->set(std::move(faults), current_instant());
+    faults_->set(std::move(faults), io::current_instant());
     if (was_on || faults_->any()) {
       on_faults_changed(what.empty() ? "injected faults have ended"
                                      : "injected faults are active: " + what);

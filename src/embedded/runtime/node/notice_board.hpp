@@ -52,7 +52,7 @@ class NoticeBoard {
   NoticeBoard(std::size_t events_kept, bool events_list_services)
       : events_list_services_(events_list_services),
         events_(std::make_shared<EventLog>(events_kept)),
-        started_(SteadyClock::now()) {}
+        started_(io::SteadyClock::now()) {}
 
   void set_members(MemberList members) {
     cluster_protocol_ = protocol_of(members);
@@ -99,10 +99,10 @@ class NoticeBoard {
   [[nodiscard]] bool events_list_services() const { return events_list_services_; }
   [[nodiscard]] EventLog& events() const { return *events_; }
   [[nodiscard]] std::shared_ptr<EventLog> shared_events() const { return events_; }
-  [[nodiscard]] Duration uptime() const { return SteadyClock::now() - started_; }
+  [[nodiscard]] Duration uptime() const { return io::SteadyClock::now() - started_; }
 
   /// Called on the loop's thread.
-  Subscribers<const member::Incident&> pauses;
+  io::Subscribers<const member::Incident&> pauses;
 
  private:
   /// What all who live speak.
@@ -125,7 +125,7 @@ class NoticeBoard {
   FaultReport faults_;
   std::shared_ptr<const SettingsInForce> settings_ = std::make_shared<const SettingsInForce>();
   std::shared_ptr<EventLog> events_;
-  SteadyClock::time_point started_;
+  io::SteadyClock::time_point started_;
 };
 
 }  // namespace rollcall::runtime

@@ -91,7 +91,7 @@ void PathProbe::after(Duration delay, std::function<void()> call) {
 
 void PathProbe::run(const AnswerQuery& answer) {
   const auto look = std::make_shared<Look>(Look{.answer = answer,
-                                                .begun = current_instant(),
+                                                .begun = io::current_instant(),
                                                 .names = names_after(board_->members()),
                                                 .reached = {}});
   if (look->names.empty()) return answer(paths_json(*look, {}, {}));
@@ -104,10 +104,11 @@ void PathProbe::run(const AnswerQuery& answer) {
     if (is_reached) look->reached.insert(reply.member);
   };
   const auto finish = [self = shared_from_this(), look](const auto&) {
-    self->after(look->begun + pings * ping_spacing - current_instant(), [probe = self.get(), look] {
-      --probe->runs_;
-      look->answer(paths_json(*look, probe->board_->members(), probe->heard_));
-    });
+    self->after(look->begun + pings * ping_spacing - io::current_instant(),
+                [probe = self.get(), look] {
+                  --probe->runs_;
+                  look->answer(paths_json(*look, probe->board_->members(), probe->heard_));
+                });
   };
   member_.query({.name = std::string(reach_query), .members = look->names, .timeout = streams_time},
                 {.on_answer = on_answer, .done = finish});

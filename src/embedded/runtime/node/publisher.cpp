@@ -9,7 +9,7 @@
 namespace rollcall::runtime {
 
 Clocks read_clocks() {
-  return {current_instant(), std::chrono::system_clock::now()};
+  return {io::current_instant(), std::chrono::system_clock::now()};
 }
 
 Publisher::Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> board)
@@ -78,8 +78,8 @@ bool Publisher::is_news(const Member& member) const {
 /// Returns whether the events may be published now; if not, due_ says when.
 bool Publisher::publish_members() {
   // Readers are told when a state began by the wall clock, which may be set at any time.
-  const ClockSteps::Wall::duration step = clock_steps_.take();
-  if (step != ClockSteps::Wall::duration::zero() && snapshots_.size() > 0) {
+  const io::ClockSteps::Wall::duration step = clock_steps_.take();
+  if (step != io::ClockSteps::Wall::duration::zero() && snapshots_.size() > 0) {
     snapshots_.shift(step);
     board_->set_members(snapshots_.list());
   }

@@ -63,7 +63,7 @@ class Publisher {
   member::LocalMember& local_;
   std::shared_ptr<NoticeBoard> board_;
   MemberSnapshots snapshots_;
-  ClockSteps clock_steps_;
+  io::ClockSteps clock_steps_;
   std::vector<gossip::Slot> changed_;
   std::vector<NewEvent> events_;
   /// By name, the last of events_ that shows all of a member.

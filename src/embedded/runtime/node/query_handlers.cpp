@@ -39,7 +39,7 @@ class CheckedSource final : public AnswerSource {
           give(std::unexpected(too_long(bytes)));
         };
     bool has_returned = false;
-    call_shielded([&] {
+    io::call_shielded([&] {
       source_->next(give_once);
       has_returned = true;
     });
@@ -58,7 +58,7 @@ Subscription QueryHandlers::keep(Slots<Any>& slots, const std::string& name,
   const std::lock_guard lock(mutex_);
   std::erase_if(slots, [](const auto& one) { return one.second.expired(); });
   slots[name] = slot;
-  return Subscription(end_on_release(std::move(slot)));
+  return Subscription(io::end_on_release(std::move(slot)));
 }
 
 /// Null where nobody answers, or does so no longer.

@@ -30,8 +30,8 @@ class QueryHandlers {
   [[nodiscard]] std::unique_ptr<AnswerSource> open(const ReceivedQuery& query);
 
  private:
-  using Slot = CallbackSlot<const ReceivedQuery&, const AnswerQuery&>;
-  using PartsSlot = CallbackSlot<const ReceivedQuery&, std::unique_ptr<AnswerSource>&>;
+  using Slot = io::CallbackSlot<const ReceivedQuery&, const AnswerQuery&>;
+  using PartsSlot = io::CallbackSlot<const ReceivedQuery&, std::unique_ptr<AnswerSource>&>;
   template <class Any>
   using Slots = std::map<std::string, std::weak_ptr<Any>, std::less<>>;
 

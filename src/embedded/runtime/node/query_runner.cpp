@@ -11,7 +11,7 @@ namespace rollcall::runtime {
 
 QueryRunner::Submit QueryRunner::submitter() {
   return [this, gate = gate_](member::Command command) {
-    PostGate::post(gate, [this, command = std::move(command)] { submit_(command); });
+    io::PostGate::post(gate, [this, command = std::move(command)] { submit_(command); });
   };
 }
 
@@ -39,13 +39,13 @@ template <class Call>
 void QueryRunner::with_hooks(member::CommandId query, Call call) {
   const auto hooks = hooks_.find(query);
   if (hooks == hooks_.end()) return;
-  PostGate::post(gate_, [hooks = hooks->second, call = std::move(call)] { call(*hooks); });
+  io::PostGate::post(gate_, [hooks = hooks->second, call = std::move(call)] { call(*hooks); });
 }
 
 bool QueryRunner::cancel_unless_wanted(member::CommandId query, const QueryHooks& hooks) {
   const Submit submit = submitter();
   bool is_wanted = true;
-  if (hooks.is_wanted) call_shielded([&] { is_wanted = hooks.is_wanted(); });
+  if (hooks.is_wanted) io::call_shielded([&] { is_wanted = hooks.is_wanted(); });
   if (is_wanted) return true;
   submit(member::CancelQuery{query});
   return false;
@@ -70,7 +70,7 @@ void QueryRunner::perform(member::QueryPart& effect) {
       if (cancel_unless_wanted(query, hooks)) submit(member::WantPart{stream});
     });
   };
-  const std::function<void()> next = [gate = gate_, want] { PostGate::post(gate, want); };
+  const std::function<void()> next = [gate = gate_, want] { io::PostGate::post(gate, want); };
   const member::CommandId query = effect.query;
   with_hooks(query, [part = std::move(effect), next](const QueryHooks& hooks) {
     hooks.on_part(part.member, part.text, next);
@@ -80,7 +80,7 @@ void QueryRunner::perform(member::QueryPart& effect) {
 // --- Answering -------------------------------------------------------------------------------
 
 void QueryRunner::perform(member::CallHandler& effect) {
-  PostGate::post(gate_, [this, call = std::move(effect), submit = submitter()] {
+  io::PostGate::post(gate_, [this, call = std::move(effect), submit = submitter()] {
     submit(member::HandlerLookup{call.call, call_handler(call)});
   });
 }
@@ -100,7 +100,7 @@ bool QueryRunner::call_handler(const member::CallHandler& effect) {
 }
 
 void QueryRunner::perform(const member::MakePart& effect) {
-  PostGate::post(gate_, [this, call = effect.call] {
+  io::PostGate::post(gate_, [this, call = effect.call] {
     const auto found = sources_.find(call);
     if (found == sources_.end()) return;
     const std::shared_ptr<AnswerSource> source = found->second;
@@ -111,7 +111,7 @@ void QueryRunner::perform(const member::MakePart& effect) {
 }
 
 void QueryRunner::perform(const member::EndCall& effect) {
-  PostGate::post(gate_, [this, call = effect.call] { sources_.erase(call); });
+  io::PostGate::post(gate_, [this, call = effect.call] { sources_.erase(call); });
 }
 
 }  // namespace rollcall::runtime

@@ -24,7 +24,7 @@ class QueryRunner {
   using Submit = std::function<void(member::Command)>;
 
   QueryRunner(boost::asio::io_context& io, Submit submit)
-      : gate_(std::make_shared<PostGate>(io)),
+      : gate_(std::make_shared<io::PostGate>(io)),
         submit_(std::move(submit)) {}
   ~QueryRunner() { close(); }
   QueryRunner(const QueryRunner&) = delete;
@@ -53,7 +53,7 @@ class QueryRunner {
   /// For any thread, also after the end of this.
   [[nodiscard]] Submit submitter();
 
-  std::shared_ptr<PostGate> gate_;
+  std::shared_ptr<io::PostGate> gate_;
   Submit submit_;
   QueryHandlers handlers_;
   std::map<member::CommandId, std::shared_ptr<const QueryHooks>> hooks_;

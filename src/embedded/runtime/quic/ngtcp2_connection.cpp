@@ -24,7 +24,7 @@ constexpr const char* quic_ciphers =
     "+GROUP-X25519:-KX-ALL:+ECDHE-PSK:%DISABLE_TLS13_COMPAT_MODE";
 
 ngtcp2_tstamp quic_now() {
-  return static_cast<ngtcp2_tstamp>(current_instant().time_since_epoch().count());
+  return static_cast<ngtcp2_tstamp>(io::current_instant().time_since_epoch().count());
 }
 
 void quic_random(std::uint8_t* bytes, std::size_t size) {
@@ -81,7 +81,7 @@ QuicConnection::QuicConnection(UdpSocket& socket, const Address& peer, const sea
                                const ngtcp2_pkt_hd* initial)
     : socket_(socket),
       peer_(peer),
-      raw_peer_(to_raw(peer, family_of(peer))),
+      raw_peer_(io::to_raw(peer, io::family_of(peer))),
       key_(key),
       has_ended_(!begin(initial) || !begin_tls(initial != nullptr)) {}
 
@@ -228,7 +228,7 @@ bool QuicConnection::queue(Bytes datagram) {
   if (waiting_bytes_ + datagram.size() > LinkTransport::queued_bytes_max) return false;
   for (ByteVector& piece : halves_.split(datagram)) {
     waiting_bytes_ += piece.size();
-    waiting_.push_back({std::move(piece), current_instant() + gossip::OpenLink::delay_max});
+    waiting_.push_back({std::move(piece), io::current_instant() + gossip::OpenLink::delay_max});
   }
   return true;
 }
@@ -257,7 +257,7 @@ void QuicConnection::transmit(std::span<const std::uint8_t> packet, ngtcp2_ssize
 
 void QuicConnection::flush() {
   // ngtcp2 0.12 stalls for good once lost datagrams fill the congestion window.
-  if (!waiting_.empty() && waiting_.front().until <= current_instant()) close();
+  if (!waiting_.empty() && waiting_.front().until <= io::current_instant()) close();
   if (has_ended_) return;
   const ngtcp2_tstamp now = quic_now();
   if (lib_.ngtcp2_conn_get_expiry(connection_) <= now &&
@@ -288,7 +288,7 @@ void QuicConnection::close(int error) {
 }
 
 Instant QuicConnection::next_deadline() const {
-  if (has_ended_) return current_instant();
+  if (has_ended_) return io::current_instant();
   const ngtcp2_tstamp expiry = lib_.ngtcp2_conn_get_expiry(connection_);
   const Instant due =
       expiry == UINT64_MAX ? never : Instant(Duration(static_cast<Duration::rep>(expiry)));

@@ -67,7 +67,7 @@ class QuicConnection {
   const QuicLibrary& lib_ = quic_library();
   UdpSocket& socket_;
   Address peer_;
-  RawAddress raw_peer_;
+  io::RawAddress raw_peer_;
   seal::Key key_;
   ngtcp2_cid own_id_{};
   ngtcp2_cid first_id_{};

@@ -50,7 +50,7 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
     for (auto& [id, connection] : links_) {
       if (keys->find(connection.key_id()) == nullptr) connection.close();
     }
-    arm(current_instant());
+    arm(io::current_instant());
   }
 
   bool receive(const Address& from, Bytes packet) override {
@@ -117,10 +117,10 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
 
   /// ngtcp2 asks to be woken within microseconds, only to acknowledge a packet.
   void arm(Instant deadline) {
-    deadline = std::max(deadline, current_instant() + std::chrono::milliseconds(2));
+    deadline = std::max(deadline, io::current_instant() + std::chrono::milliseconds(2));
     if (deadline >= armed_for_) return;
     armed_for_ = deadline;
-    timer_.expires_at(to_steady(deadline));
+    timer_.expires_at(io::to_steady(deadline));
     timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
       if (const auto self = weak.lock(); self && !error) self->on_timer();
     });
@@ -131,7 +131,7 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
     Instant next = never;
     std::vector<gossip::LinkId> ended;
     for (auto& [id, connection] : links_) {
-      if (connection.next_deadline() <= current_instant()) connection.flush();
+      if (connection.next_deadline() <= io::current_instant()) connection.flush();
       if (connection.has_ended()) ended.push_back(id);
       next = std::min(next, connection.next_deadline());
     }

@@ -57,7 +57,7 @@ ByteVector encode_backup(const BackupHead& head, const registry::Registry& regis
 
 ByteVector backup_now(const std::string& cluster, const consensus::LogId& log,
                       const registry::Registry& registry) {
-  const auto taken = std::chrono::seconds(unix_seconds());
+  const auto taken = std::chrono::seconds(io::unix_seconds());
   return encode_backup({.cluster = cluster, .log = log, .taken = taken}, registry);
 }
 
@@ -95,7 +95,7 @@ std::expected<Backup, Error> read_backup(const std::filesystem::path& file) {
   // A wrong file may be huge: it is refused like an empty one.
   const auto bytes = lacks_backup_magic(file)
                          ? ByteVector()
-                         : read_file(file, registry::snapshot_bytes_max + head_bytes_max);
+                         : io::read_file(file, registry::snapshot_bytes_max + head_bytes_max);
   if (!bytes) return std::unexpected(bytes.error());
   auto backup = decode_backup(*bytes);
   if (backup) return std::move(*backup);

@@ -16,8 +16,8 @@ class BackupFileTest : public testing::Test {
 };
 
 TEST_F(BackupFileTest, IsRefusedWithAnyFlippedBit) {
-  ASSERT_TRUE(write_durably(file_, encoded_));
-  const ByteVector whole = read_file(file_, SIZE_MAX).value();
+  ASSERT_TRUE(io::write_durably(file_, encoded_));
+  const ByteVector whole = io::read_file(file_, SIZE_MAX).value();
   ASSERT_TRUE(decode_backup(whole));
 
   for (std::size_t bit = 0; bit < 8 * whole.size(); ++bit) {
@@ -29,7 +29,7 @@ TEST_F(BackupFileTest, IsRefusedWithAnyFlippedBit) {
 
 TEST_F(BackupFileTest, OpensWithoutAChecksumAsOlderReleasesWroteIt) {
   encoded_.resize(encoded_.size() - backup_checksum_bytes);
-  ASSERT_TRUE(write_durably(file_, encoded_));
+  ASSERT_TRUE(io::write_durably(file_, encoded_));
 
   EXPECT_EQ(read_backup(file_).value().head.log, (consensus::LogId{1, 2}));
 }

@@ -73,8 +73,8 @@ Database::Done check_damage_mark(const std::filesystem::path& path, const FileAd
   const auto found = mark.check();
   if (!found) {
     const int cause = found.error().value();
-    return std::unexpected(
-        database_error(path, cause == EACCES ? SQLITE_PERM : SQLITE_IOERR, os_text(cause), advice));
+    return std::unexpected(database_error(path, cause == EACCES ? SQLITE_PERM : SQLITE_IOERR,
+                                          io::os_text(cause), advice));
   }
   if (!*found) return {};
   const std::string source = "according to " + mark.path().filename().string();
@@ -88,11 +88,11 @@ Database::Done check_wal(const std::filesystem::path& path, const FileAdvice& ad
   // SQLite keeps the log beside the target of a link, and discards it if the database is gone.
   const std::filesystem::path file = std::filesystem::canonical(path, error).concat("-wal");
   if (error || !std::filesystem::is_regular_file(file, error)) return {};
-  const auto log = read_file(file, SIZE_MAX);
+  const auto log = io::read_file(file, SIZE_MAX);
   if (!log) {
     const int cause = errno;
-    return std::unexpected(
-        database_error(path, cause == EACCES ? SQLITE_PERM : SQLITE_IOERR, os_text(cause), advice));
+    return std::unexpected(database_error(path, cause == EACCES ? SQLITE_PERM : SQLITE_IOERR,
+                                          io::os_text(cause), advice));
   }
   if (const wal::Damage damage = wal::find_damage(*log); damage != wal::Damage::none) {
     return std::unexpected(damage_error(path, wal::to_text(damage), advice));
@@ -100,7 +100,7 @@ Database::Done check_wal(const std::filesystem::path& path, const FileAdvice& ad
   // A killed process may have left a commit unsynced, and the next frame will vouch for it.
   error = os::sync_path(file);
   if (!error) return {};
-  return std::unexpected(database_error(path, SQLITE_IOERR, os_text(error.value()), advice));
+  return std::unexpected(database_error(path, SQLITE_IOERR, io::os_text(error.value()), advice));
 }
 
 /// Best effort: without the mark, damage to the latest commit looks like a torn write.
@@ -141,7 +141,7 @@ std::expected<void, Error> make_data_directory(const std::filesystem::path& dire
   error = os::create_directories_durably(directory, 0700);
   if (!error) return {};
   return std::unexpected(storage_error("cannot create the data directory " + directory.string() +
-                                       ": " + os_text(error.value()) +
+                                       ": " + io::os_text(error.value()) +
                                        "; choose another --data-dir"));
 }
 
@@ -167,7 +167,7 @@ Error persist_damage(const std::filesystem::path& path, Error error) {
   const DamageMark mark(path);
   if (const std::error_code failure = mark.set(what)) {
     error.message += ". Do not open it with sqlite3, which can hide the damage: cannot write " +
-                     mark.path().string() + ": " + os_text(failure.value());
+                     mark.path().string() + ": " + io::os_text(failure.value());
   }
   return error;
 }

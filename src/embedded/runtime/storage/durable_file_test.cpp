@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t bytes_max = 100;
 
 std::string text_of(const std::filesystem::path& file) {
-  const auto bytes = read_file(file, bytes_max);
+  const auto bytes = io::read_file(file, bytes_max);
   return bytes ? std::string(as_text(*bytes)) : bytes.error().message;
 }
 
@@ -24,10 +24,10 @@ TEST(DurableFile, TakesThePlaceOfTheFileThatALinkNames) {
   const ScratchDirectory scratch;
   const auto file = scratch.path() / "file";
   const auto link = scratch.path() / "link";
-  ASSERT_TRUE(write_durably(file, as_bytes("first")));
+  ASSERT_TRUE(io::write_durably(file, as_bytes("first")));
   std::filesystem::create_symlink(file, link);
 
-  ASSERT_TRUE(write_durably(link, as_bytes("second")));
+  ASSERT_TRUE(io::write_durably(link, as_bytes("second")));
 
   EXPECT_TRUE(std::filesystem::is_symlink(link));
   EXPECT_EQ(text_of(file), "second");
@@ -61,7 +61,7 @@ TEST(DurableFile, IsCopiedWithItsModeIntoNewDirectories) {
 TEST(DurableFile, TakesThePlaceOfNothingElse) {
   const ScratchDirectory scratch;
   for (const std::filesystem::path& wanted : {scratch.path(), std::filesystem::path("/dev/full")}) {
-    const auto written = write_durably(wanted, as_bytes("text"));
+    const auto written = io::write_durably(wanted, as_bytes("text"));
 
     ASSERT_FALSE(written);
     EXPECT_EQ(written.error().message,

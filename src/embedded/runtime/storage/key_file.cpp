@@ -33,11 +33,11 @@ std::expected<std::string, Error> read_secret_file(const std::string& path, cons
     return std::unexpected(invalid_option(option, path + what));
   };
   // What is no file could keep its reader waiting.
-  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  const io::UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   struct stat status{};
   if (!file.is_open() || ::fstat(file.get(), &status) != 0) {
     const int error = errno;
-    std::string why = " cannot be read: " + os_text(error);
+    std::string why = " cannot be read: " + io::os_text(error);
     // To make a new one would destroy a file that exists.
     if (error == ENOENT) why += "; " + how_to_make;
     if (error == EACCES) {
@@ -53,7 +53,7 @@ std::expected<std::string, Error> read_secret_file(const std::string& path, cons
   std::array<char, 4096> piece{};
   for (;;) {
     const ssize_t size = ::read(file.get(), piece.data(), piece.size());
-    if (size < 0) return refusal(" cannot be read: " + os_text(errno));
+    if (size < 0) return refusal(" cannot be read: " + io::os_text(errno));
     if (size == 0) return written_text(std::move(text));
     text.append(piece.data(), static_cast<std::size_t>(size));
     if (text.size() > key_file_bytes_max) {

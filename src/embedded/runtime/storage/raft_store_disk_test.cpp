@@ -34,8 +34,8 @@ template <class Body>
 std::string told_by_child(Body body) {
   std::array<int, 2> ends{};
   EXPECT_EQ(::pipe(ends.data()), 0);
-  const UniqueFd reader(ends[0]);
-  const UniqueFd writer(ends[1]);
+  const io::UniqueFd reader(ends[0]);
+  const io::UniqueFd writer(ends[1]);
   const ChildProcess child([&] {
     const std::string line = body() + "\n";
     static_cast<void>(::write(writer.get(), line.data(), line.size()));

@@ -61,7 +61,7 @@ constexpr FileAdvice raft_advice = {
 /// SQLite would open such a file all the same, and fail later with less to say.
 std::expected<void, Error> check_writable(const std::filesystem::path& file) {
   if (::access(file.c_str(), W_OK) == 0 || errno == ENOENT) return {};
-  return std::unexpected(storage_error("cannot write " + file.string() + " (" + os_text(errno) +
+  return std::unexpected(storage_error("cannot write " + file.string() + " (" + io::os_text(errno) +
                                        "); make it writable or choose another --data-dir"));
 }
 

@@ -171,7 +171,7 @@ TEST_F(RaftStoreTest, WritesOutWhatAKillLeftInTheLog) {
     }
   });
   const std::filesystem::path log = file().string() + "-wal";
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(io::eventually([&] {
     std::error_code ignored;
     const auto size = std::filesystem::file_size(log, ignored);
     return !ignored && size > 100'000;

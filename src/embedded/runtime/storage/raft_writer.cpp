@@ -6,7 +6,7 @@
 
 namespace rollcall::runtime {
 
-RaftWriter::RaftWriter(RaftStore store, Worker& disk, OnDone on_done)
+RaftWriter::RaftWriter(RaftStore store, io::Worker& disk, OnDone on_done)
     : disk_(disk),
       on_done_(std::move(on_done)),
       store_(std::move(store)) {

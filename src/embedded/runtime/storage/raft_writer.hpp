@@ -35,7 +35,7 @@ class RaftWriter : public std::enable_shared_from_this<RaftWriter> {
   using OnDone = std::function<void(std::uint64_t upto, const std::optional<Error>& error)>;
 
   /// The store must be loaded. Needs two places in the disk thread's queue, and one for each use().
-  RaftWriter(RaftStore store, Worker& disk, OnDone on_done);
+  RaftWriter(RaftStore store, io::Worker& disk, OnDone on_done);
 
   /// The write's number; nothing if too much waits.
   [[nodiscard]] std::optional<std::uint64_t> submit(RaftWrite write);
@@ -51,7 +51,7 @@ class RaftWriter : public std::enable_shared_from_this<RaftWriter> {
   void commit(const std::vector<RaftWrite>& batch);
   void sweep();
 
-  Worker& disk_;
+  io::Worker& disk_;
   OnDone on_done_;
   std::mutex mutex_;
   bool is_scheduled_ = false;

@@ -47,7 +47,7 @@ class Confirmations {
 /// A job that keeps the disk thread busy until it is let go; it may outlive this for a moment.
 class Hold {
  public:
-  explicit Hold(Worker& disk) {
+  explicit Hold(io::Worker& disk) {
     EXPECT_TRUE(disk.post([state = state_] {
       state->is_reached = true;
       state->is_reached.notify_all();
@@ -78,7 +78,7 @@ class RaftWriterTest : public testing::Test {
   static void close(RaftWriter& writer) {
     std::atomic<bool> is_closed = false;
     writer.close([&] { is_closed = true; });
-    ASSERT_TRUE(eventually([&] { return is_closed.load(); }));
+    ASSERT_TRUE(io::eventually([&] { return is_closed.load(); }));
   }
 
   ScratchDirectory scratch_;
@@ -86,7 +86,7 @@ class RaftWriterTest : public testing::Test {
 };
 
 TEST_F(RaftWriterTest, MakesOneCommitOfWhatWaits) {
-  Worker disk("disk", disk_queue_max, Worker::AtEnd::finish);
+  io::Worker disk("disk", disk_queue_max, io::Worker::AtEnd::finish);
   const auto writer = std::make_shared<RaftWriter>(*ready_store(path()), disk, told_.listener());
   {
     Hold hold(disk);
@@ -94,7 +94,7 @@ TEST_F(RaftWriterTest, MakesOneCommitOfWhatWaits) {
       EXPECT_EQ(writer->submit(store_of(hard(1), {entry(i, 1, "x")})), i);
     }
   }
-  ASSERT_TRUE(eventually([&] { return told_.upto() == 100; }));
+  ASSERT_TRUE(io::eventually([&] { return told_.upto() == 100; }));
 
   EXPECT_EQ(told_.calls(), 1U);
   EXPECT_EQ(told_.refused(), 0U);
@@ -103,7 +103,7 @@ TEST_F(RaftWriterTest, MakesOneCommitOfWhatWaits) {
 }
 
 TEST_F(RaftWriterTest, WritesWhatWaitsBeforeItCloses) {
-  Worker disk("disk", disk_queue_max, Worker::AtEnd::finish);
+  io::Worker disk("disk", disk_queue_max, io::Worker::AtEnd::finish);
   const auto writer = std::make_shared<RaftWriter>(*ready_store(path()), disk, told_.listener());
   for (std::uint64_t i = 1; i <= 10; ++i) {
     ASSERT_TRUE(writer->submit(store_of(hard(1), {entry(i, 1, std::string(300'000, 'x'))})));
@@ -117,7 +117,7 @@ TEST_F(RaftWriterTest, WritesWhatWaitsBeforeItCloses) {
 }
 
 TEST_F(RaftWriterTest, TakesNoMoreThanItsBound) {
-  Worker disk("disk", disk_queue_max, Worker::AtEnd::finish);
+  io::Worker disk("disk", disk_queue_max, io::Worker::AtEnd::finish);
   const auto writer = std::make_shared<RaftWriter>(*ready_store(path()), disk, told_.listener());
   Hold hold(disk);
   const std::string large(RaftWriter::waiting_bytes_max / 4, 'x');
@@ -126,13 +126,13 @@ TEST_F(RaftWriterTest, TakesNoMoreThanItsBound) {
 
   EXPECT_EQ(taken, 3U);
   hold.let_go();
-  ASSERT_TRUE(eventually([&] { return told_.upto() == taken; }));
+  ASSERT_TRUE(io::eventually([&] { return told_.upto() == taken; }));
   EXPECT_TRUE(writer->submit(store_of(hard(1), {entry(taken + 1, 1, "x")})));
   close(*writer);
 }
 
 TEST_F(RaftWriterTest, SweepsWhileNothingWaits) {
-  Worker disk("disk", disk_queue_max, Worker::AtEnd::finish);
+  io::Worker disk("disk", disk_queue_max, io::Worker::AtEnd::finish);
   const auto writer = std::make_shared<RaftWriter>(*ready_store(path()), disk, told_.listener());
   std::vector<raft::Entry> entries;
   for (std::uint64_t i = 1; i <= 500; ++i) entries.push_back(entry(i, 1, "x"));
@@ -144,7 +144,7 @@ TEST_F(RaftWriterTest, SweepsWhileNothingWaits) {
 
   std::atomic<bool> is_swept = false;
   std::atomic<bool> may_ask = true;  // one question at a time: a slow disk's queue is short
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(io::eventually([&] {
     if (may_ask.exchange(false)) {
       EXPECT_TRUE(writer->use([&](RaftStore& store) {
         is_swept = !store.has_garbage();
@@ -157,7 +157,7 @@ TEST_F(RaftWriterTest, SweepsWhileNothingWaits) {
 }
 
 TEST_F(RaftWriterTest, RefusesAllThatBuildsOnARefusedWrite) {
-  Worker disk("disk", disk_queue_max, Worker::AtEnd::finish);
+  io::Worker disk("disk", disk_queue_max, io::Worker::AtEnd::finish);
   const auto writer = std::make_shared<RaftWriter>(*ready_store(path()), disk, told_.listener());
   rlimit limit{};
   ASSERT_EQ(::getrlimit(RLIMIT_FSIZE, &limit), 0);
@@ -170,7 +170,7 @@ TEST_F(RaftWriterTest, RefusesAllThatBuildsOnARefusedWrite) {
     ASSERT_TRUE(writer->submit(store_of(hard(1), {entry(2, 1, std::string(1'000'000, 'x'))})));
     ASSERT_TRUE(writer->submit(store_of(hard(1), {entry(3, 1, "x")})));
   }
-  ASSERT_TRUE(eventually([&] { return told_.upto() == 3; }));
+  ASSERT_TRUE(io::eventually([&] { return told_.upto() == 3; }));
   EXPECT_EQ(told_.calls(), 1U);
   EXPECT_EQ(told_.refused(), 1U);
   limit.rlim_cur = before;
@@ -179,7 +179,7 @@ TEST_F(RaftWriterTest, RefusesAllThatBuildsOnARefusedWrite) {
 
   ASSERT_TRUE(writer->submit(store_of(hard(1), {entry(1, 1, "tried anew")})));
 
-  ASSERT_TRUE(eventually([&] { return told_.upto() == 4; }));
+  ASSERT_TRUE(io::eventually([&] { return told_.upto() == 4; }));
   EXPECT_EQ(told_.refused(), 1U);
   close(*writer);
   EXPECT_EQ(reopened().entries, std::vector{entry(1, 1, "tried anew")});
@@ -190,7 +190,7 @@ void write_at_random(const std::filesystem::path& directory, RaftDiskModel model
                      int pipe) {
   auto store = ready_store(directory);
   if (!store) return;
-  Worker disk("disk", disk_queue_max, Worker::AtEnd::finish);
+  io::Worker disk("disk", disk_queue_max, io::Worker::AtEnd::finish);
   std::atomic<std::uint64_t> confirmed = 0;
   const auto writer = std::make_shared<RaftWriter>(
       std::move(*store), disk, [&](std::uint64_t upto, const std::optional<Error>& error) {
@@ -227,8 +227,8 @@ TEST_F(RaftWriterTest, GivesBackWhatItConfirmedAfterAKillAtAnyMoment) {
   for (std::uint64_t round = 1; round <= 25; ++round) {
     std::array<int, 2> ends{};
     ASSERT_EQ(::pipe(ends.data()), 0);
-    const UniqueFd reader(ends[0]);
-    UniqueFd writer(ends[1]);
+    const io::UniqueFd reader(ends[0]);
+    io::UniqueFd writer(ends[1]);
     ChildProcess child([&] { write_at_random(path(), model, Prng(round), writer.get()); });
     const std::uint64_t wanted = 1 + chance.below(200);
     std::uint64_t confirmed = read_confirmed(reader.get(), wanted);

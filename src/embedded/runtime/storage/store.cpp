@@ -65,19 +65,19 @@ std::string holder_text(int fd) {
                      : "another agent (process " + std::string(pid) + ")";
 }
 
-std::expected<UniqueFd, Error> lock_directory(const std::filesystem::path& directory) {
+std::expected<io::UniqueFd, Error> lock_directory(const std::filesystem::path& directory) {
   const std::filesystem::path path = directory / Store::lock_name;
-  UniqueFd fd =
-      open_uninherited([&] { return ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640); });
+  io::UniqueFd fd = io::open_uninherited(
+      [&] { return ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640); });
   if (!fd.is_open()) {
     return std::unexpected(storage_error("cannot write in the data directory " +
-                                         directory.string() + ": " + os_text(errno) +
+                                         directory.string() + ": " + io::os_text(errno) +
                                          "; make it writable or choose another --data-dir"));
   }
   if (::flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK) {
       return std::unexpected(storage_error("cannot lock the data directory " + directory.string() +
-                                           ": " + os_text(errno) +
+                                           ": " + io::os_text(errno) +
                                            "; choose a --data-dir on a disk of this host"));
     }
     return std::unexpected(storage_error("the data directory " + directory.string() +
@@ -108,7 +108,7 @@ std::uint64_t parse_boot(std::string_view text) {
 
 }  // namespace
 
-std::expected<UniqueFd, Error> Store::lock(const std::filesystem::path& directory) {
+std::expected<io::UniqueFd, Error> Store::lock(const std::filesystem::path& directory) {
   if (auto made = make_data_directory(directory); !made) return std::unexpected(made.error());
   return lock_directory(directory);
 }
@@ -164,7 +164,7 @@ std::expected<Store, Error> Store::open_stopped(const std::filesystem::path& dir
   return store;
 }
 
-Store::Store(std::filesystem::path directory, UniqueFd lock, Database database)
+Store::Store(std::filesystem::path directory, io::UniqueFd lock, Database database)
     : directory_(std::move(directory)),
       lock_(std::move(lock)),
       database_(std::move(database)) {}

@@ -49,7 +49,7 @@ class Store {
   /// Whether it has the founding_file, which save_log() removes.
   static bool may_found(const std::filesystem::path& directory);
   /// Keeps a directory locked that no member has owned yet; made if it is missing.
-  static std::expected<UniqueFd, Error> lock(const std::filesystem::path& directory);
+  static std::expected<io::UniqueFd, Error> lock(const std::filesystem::path& directory);
 
   /// Empty names: nobody has used the directory yet.
   [[nodiscard]] const Owner& owner() const { return owner_; }
@@ -93,7 +93,7 @@ class Store {
   std::expected<void, Error> save_log(const consensus::LogId& log);
 
  private:
-  Store(std::filesystem::path directory, UniqueFd lock, Database database);
+  Store(std::filesystem::path directory, io::UniqueFd lock, Database database);
   using Done = Database::Done;
 
   static std::expected<Store, Error> open_file(const std::filesystem::path& directory);
@@ -107,7 +107,7 @@ class Store {
   Done in_transaction(const std::function<Done()>& fill);
 
   std::filesystem::path directory_;
-  UniqueFd lock_;
+  io::UniqueFd lock_;
   Database database_;
   bool has_checksums_ = false;
   std::uint64_t boot_ = 0;

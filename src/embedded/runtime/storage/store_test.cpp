@@ -233,7 +233,7 @@ TEST_F(StoreTest, SurvivesAKillInTheMiddleOfItsWork) {
     }
   });
   const auto log = path() / "rollcall.db-wal";
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(io::eventually([&] {
     std::error_code ignored;
     const auto size = std::filesystem::file_size(log, ignored);
     return !ignored && size > 100'000;

@@ -41,7 +41,7 @@ struct PersistVisitor {
     if (!before) return std::unexpected(before.error());
     std::string text = value.keys->file_text(*before);
     seal::wipe(*before);
-    WriteResult written = write_durably(key_file, as_bytes(text), Readers::owner);
+    WriteResult written = io::write_durably(key_file, as_bytes(text), io::Readers::owner);
     seal::wipe(text);
     return written;
   }
@@ -49,7 +49,7 @@ struct PersistVisitor {
 
 }  // namespace
 
-StoreWriter::StoreWriter(std::optional<Store> store, std::string key_file, Worker& disk)
+StoreWriter::StoreWriter(std::optional<Store> store, std::string key_file, io::Worker& disk)
     : disk_(disk),
       files_(std::make_shared<Files>(Files{std::move(store), std::move(key_file)})),
       has_files_(files_->store || !files_->key_file.empty()) {

@@ -20,7 +20,7 @@ namespace rollcall::runtime {
 class StoreWriter {
  public:
   /// The store is missing without a data directory, and the path is empty without a key file.
-  StoreWriter(std::optional<Store> store, std::string key_file, Worker& disk);
+  StoreWriter(std::optional<Store> store, std::string key_file, io::Worker& disk);
 
   void write(member::Persist value, std::function<void(const member::WriteResult&)> done);
   /// Gives the directory back after the last write.
@@ -32,7 +32,7 @@ class StoreWriter {
     std::string key_file;
   };
 
-  Worker& disk_;
+  io::Worker& disk_;
   std::shared_ptr<Files> files_;  // the disk thread only
   bool has_files_;
 };

@@ -7,7 +7,7 @@
 #include <boost/beast/http/basic_dynamic_body.hpp>
 #include <boost/beast/http/parser.hpp>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 /// After 101 the connection would speak another protocol, so nothing follows it.
@@ -91,4 +91,4 @@ void HttpResponseParser::on_head() {
   response_.content_type = std::string(head[boost::beast::http::field::content_type]);
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -14,7 +14,7 @@
 #include <boost/system/error_code.hpp>
 
 /// The client's side of HTTP/1.1, without I/O: requests to bytes, and bytes to responses.
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 struct HttpLimits {
   std::uint32_t head_bytes_max = std::uint32_t{8} << 10U;
@@ -80,4 +80,4 @@ class HttpResponseParser {
   HttpResponse response_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -5,7 +5,7 @@
 #include <boost/beast/http/error.hpp>
 #include <gtest/gtest.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 using ParseError = boost::beast::http::error;
@@ -66,4 +66,4 @@ TEST(HttpCodecTest, AllocatesNothingForALengthThatIsOnlyAnnounced) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -19,7 +19,7 @@
 #include "system/io/process/unix_socket.hpp"
 #include "system/io/tls/byte_stream.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 namespace asio = boost::asio;
@@ -278,4 +278,4 @@ std::shared_ptr<HttpConnection> make_http_connection(boost::asio::io_context& io
   return std::make_shared<AsioHttpConnection>(io, std::move(tls));
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

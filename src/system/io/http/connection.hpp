@@ -17,7 +17,7 @@
 #include "system/io/http/server_list.hpp"
 #include "system/io/tls/tls_context.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 struct HttpError {
   enum class Phase : std::uint8_t {
@@ -83,4 +83,4 @@ class HttpConnection {
 std::shared_ptr<HttpConnection> make_http_connection(boost::asio::io_context& io,
                                                      std::shared_ptr<TlsContext> tls);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 bool is_localhost_address(const std::string& address) {
@@ -136,4 +136,4 @@ void ServerList::add(std::size_t entry, const std::string& address, Instant now)
   }
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -10,7 +10,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Numbers a client's servers, so that each address of a host name counts as a server.
 ///
@@ -80,4 +80,4 @@ struct ListedServer {
   bool operator==(const ListedServer&) const = default;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -10,7 +10,7 @@
 #include "base/schema/errors.hpp"
 #include "system/io/process/shielded.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Shields the callback of a request. If an exception destroys the request before it is answered,
 /// the callback gets `closed`, so that no caller waits for ever.
@@ -32,4 +32,4 @@ auto always_answered(std::function<void(Result)> done) {
   };
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 #include "system/io/process/forks.hpp"
 #include "system/io/process/thread.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 class BackgroundWork {
@@ -77,4 +77,4 @@ void poll_until(const std::stop_token& stop, Duration limit, const std::function
   }
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -12,7 +12,7 @@
 #include "rollcall/error.hpp"
 #include "rollcall/subscription.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Runs `work` on a thread of its own, and tells it to stop when the subscription ends or `owner`
 /// stops. The end of the subscription waits for it, except on that thread.
@@ -39,4 +39,4 @@ class Wakeup {
 /// Calls `attempt` until it returns true, the time is over, or it is told to stop.
 void poll_until(const std::stop_token& stop, Duration limit, const std::function<bool()>& attempt);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -7,7 +7,7 @@
 
 #include "system/io/process/eventually_test.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 TEST(BackgroundTest, RunsWorkAgainAfterAnException) {
@@ -21,4 +21,4 @@ TEST(BackgroundTest, RunsWorkAgainAfterAnException) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -10,7 +10,7 @@
 
 #include "system/io/process/shielded.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Shared with the threads, because a callback may destroy the pool.
 struct CallbackPool::State : std::enable_shared_from_this<State> {
@@ -139,4 +139,4 @@ void CallbackPool::check_for_stall() {
   }
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

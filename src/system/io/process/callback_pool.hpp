@@ -9,7 +9,7 @@
 
 #include "system/io/process/event_loop.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Runs users' callbacks. One thread serves all queues. While slow callbacks hold up other
 /// queues, the threads double at each check. They end when they are no longer needed.
@@ -57,4 +57,4 @@ class CallbackPool {
   Alarm stall_check_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

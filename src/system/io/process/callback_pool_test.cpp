@@ -7,7 +7,7 @@
 
 #include "system/io/process/eventually_test.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 class CallbackPoolTest : public testing::Test {
@@ -51,4 +51,4 @@ TEST_F(CallbackPoolTest, ACallbackCanCloseItsOwnQueue) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

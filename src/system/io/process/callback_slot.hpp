@@ -14,7 +14,7 @@
 #include "system/io/process/forks.hpp"
 #include "system/io/process/shielded.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// A user's function that can be taken away while another thread may be calling it.
 ///
@@ -102,4 +102,4 @@ class Subscribers {
   std::atomic<std::size_t> size_ = 0;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 
 #include <sys/wait.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 struct OwnChildren {
@@ -49,4 +49,4 @@ void reap_inherited_children() {
   }
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

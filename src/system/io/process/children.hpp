@@ -13,7 +13,7 @@
 /// ended. If it never asks for their exit status, they stay in the list of processes for good.
 ///
 /// Threads: any.
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// A process that this program started, until somebody has waited for it.
 class OwnChild {
@@ -38,4 +38,4 @@ class OwnChild {
 ///         left for the next call.
 void reap_inherited_children();
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 std::expected<pid_t, int> start_and_end() {
@@ -63,4 +63,4 @@ TEST(Children, ReapsAnOwnOneThatNobodyWaitsForAnyMore) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// By how much a timer that is set already may be too early and still be left as it is.
 inline constexpr Duration early_max = std::chrono::milliseconds(20);
@@ -34,4 +34,4 @@ inline std::uint64_t unix_seconds() {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(seconds, 0));
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -7,7 +7,7 @@
 
 #include <time.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Detects that the wall clock was set, so that times recorded with it can be corrected.
 ///
@@ -38,4 +38,4 @@ class ClockSteps {
   std::optional<Wall::duration> offset_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 using namespace std::chrono_literals;
@@ -28,4 +28,4 @@ TEST(ClockStepsTest, AddUpWhatIsAdjustedSlowly) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -22,7 +22,7 @@
 #include "system/io/process/unique_fd.hpp"
 #include "system/os/spawn.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 /// A command may end and leave its output to something that goes on: its end is looked for as often
@@ -239,4 +239,4 @@ CommandResult run_command(const CommandPlan& plan, int stop) {
       .await(stop);
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

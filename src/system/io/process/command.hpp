@@ -10,7 +10,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Of what a command writes, where nothing else is said.
 inline constexpr std::size_t output_bytes_max = 4096;
@@ -59,4 +59,4 @@ struct CommandResult {
 ///         becomes readable when the command must end before its timeout.
 CommandResult run_command(const CommandPlan& plan, int stop);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -9,7 +9,7 @@
 
 #include "system/io/process/exceptions.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 CommandPool::~CommandPool() {
   stop();
@@ -70,4 +70,4 @@ void CommandPool::begin(Line& line, Job job) {
   if (!is_taken) finish({.output = line.worker.why_refused("too many commands are waiting")});
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -15,7 +15,7 @@
 #include "system/io/process/unique_fd.hpp"
 #include "system/io/process/worker.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Runs command lines beside a loop, which never waits for them.
 ///
@@ -61,4 +61,4 @@ class CommandPool {
   std::array<std::unique_ptr<Line>, at_once_max> lines_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -12,7 +12,7 @@
 #include "system/io/process/clock.hpp"
 #include "system/io/process/command_pool.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 using namespace std::chrono_literals;
@@ -109,4 +109,4 @@ TEST(CommandStreams, CanBeOpenedByName) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

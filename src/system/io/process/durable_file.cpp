@@ -16,7 +16,7 @@
 #include "system/io/process/unique_fd.hpp"
 #include "system/os/durable.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 std::unexpected<Error> file_error(const std::string& what, const std::filesystem::path& path) {
@@ -63,4 +63,4 @@ std::expected<ByteVector, Error> read_file(const std::filesystem::path& path,
   }
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -9,7 +9,7 @@
 #include "base/bytes.hpp"
 #include "rollcall/error.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Who may read a new file; each names the permissions.
 enum class Readers : int { owner = 0600, group = 0640 };
@@ -22,4 +22,4 @@ std::expected<void, Error> write_durably(const std::filesystem::path& wanted, By
 std::expected<ByteVector, Error> read_file(const std::filesystem::path& path,
                                            std::size_t bytes_max);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

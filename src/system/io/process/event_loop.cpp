@@ -12,7 +12,7 @@
 
 #include "system/io/process/exceptions.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 EventLoop::EventLoop(const char* name) : io_(std::make_unique<boost::asio::io_context>(1)) {
   const boost::asio::steady_timer opens_the_descriptors(*io_);
@@ -88,4 +88,4 @@ void ReadableWatch::wait() {
                                 });
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

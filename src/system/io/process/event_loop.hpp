@@ -12,7 +12,7 @@ namespace boost::asio {
 class io_context;  // NOLINT(readability-identifier-naming): a name of Asio
 }
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// One thread that runs an io_context. Users' callbacks never run on it, so nothing delays it.
 ///
@@ -68,4 +68,4 @@ class ReadableWatch {
   std::shared_ptr<State> state_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

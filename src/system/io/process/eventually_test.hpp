@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 using namespace std::chrono_literals;
 
@@ -28,4 +28,4 @@ testing::AssertionResult eventually(Condition condition) {
   return testing::AssertionSuccess();
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

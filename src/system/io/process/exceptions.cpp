@@ -14,7 +14,7 @@
 
 #include "system/io/process/process_limits.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 std::atomic<bool> aborts_on_report = false;
@@ -54,4 +54,4 @@ void abort_on_reported_exceptions() {
   aborts_on_report = true;
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -9,7 +9,7 @@
 
 /// What becomes of exceptions in the library's own code. Nearly all of them mean that descriptors,
 /// threads or memory have run out. For exceptions from users' callbacks, see shielded.hpp.
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// An `overloaded` error, which names the limit if the exception was caused by one.
 Error exception_error(const std::exception_ptr& exception = std::current_exception());
@@ -32,4 +32,4 @@ void report_exception(const char* consequence) noexcept;
 /// restarts. The library never calls it.
 void abort_on_reported_exceptions();
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

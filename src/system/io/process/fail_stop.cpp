@@ -6,7 +6,7 @@
 
 #include "system/io/process/exceptions.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 void FailStop::run(boost::asio::io_context& io) noexcept {
   while (!io.stopped()) {
@@ -36,4 +36,4 @@ std::function<void()> rethrow_on(boost::asio::io_context& io) {
   };
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

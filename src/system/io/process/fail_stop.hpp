@@ -11,7 +11,7 @@
 
 #include "rollcall/error.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Stops the members on an event loop after an exception, as a crash would. The exception may have
 /// left a state machine half updated, and that must not vote or answer again.
@@ -38,4 +38,4 @@ class FailStop {
 /// For a Worker that the loop cannot do without: passes the exception of a job on to the loop.
 std::function<void()> rethrow_on(boost::asio::io_context& io);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

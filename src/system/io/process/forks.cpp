@@ -12,7 +12,7 @@
 #include <pthread.h>
 #include <sys/stat.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 /// Descriptors are never struck off: one that was closed names another file by now, or none.
@@ -69,4 +69,4 @@ std::uint64_t ForkMark::forks_so_far() {
   return uninherited().forks;
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 
 #include "system/io/process/unique_fd.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Opens a descriptor that a child closes right after fork(2). With a copy of a member's sockets
 /// and lock, it would hide its parent's crash and block the restart. Keeps errno.
@@ -34,4 +34,4 @@ std::shared_ptr<T> owned_by_this_process(T* object) {
           }};
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -5,7 +5,7 @@
 #include <condition_variable>
 #include <mutex>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Stops a thread as SIGSTOP stops a process: what was on its way to it waits in the sockets, and
 /// its timers come late, once it goes on.
@@ -35,4 +35,4 @@ class FreezeGate {
   bool is_closed_ = false;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <system_error>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 std::string os_text(int error) {
   std::string text = std::generic_category().message(error);
@@ -16,4 +16,4 @@ std::string os_text(int error) {
   return text;
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -4,9 +4,9 @@
 
 #include <string>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// What the system says of an error number, as part of a sentence: "permission denied".
 std::string os_text(int error);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

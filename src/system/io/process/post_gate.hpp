@@ -9,7 +9,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Lets other threads post work to a loop for as long as somebody wants it; the loop may be gone by
 /// then.
@@ -42,4 +42,4 @@ class PostGate {
   boost::asio::io_context* io_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -11,7 +11,7 @@
 
 #include "base/thread_limit.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 std::string descriptor_limit_text() {
@@ -53,4 +53,4 @@ std::optional<Error> descriptor_shortage() {
   return Error{ErrorCode::overloaded, descriptor_limit_text()};
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 #include "rollcall/error.hpp"
 
 /// The limits on descriptors, threads and memory, which the library shares with its host program.
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// New work is refused unless this many descriptors are free, so that leases can still be renewed.
 inline constexpr int free_descriptors_min = 32;
@@ -23,4 +23,4 @@ std::optional<Error> descriptor_shortage();
 /// How many files this process may open.
 int descriptor_limit();
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -7,7 +7,7 @@
 #include <functional>
 #include <utility>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// Calls a function of the user on a thread of the library, where an exception would end the
 /// process. Nobody could catch it, so it is reported on standard error.
@@ -31,4 +31,4 @@ std::function<void(Arguments...)> shielded(std::function<void(Arguments...)> fun
   };
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

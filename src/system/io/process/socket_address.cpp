@@ -9,7 +9,7 @@
 
 #include "base/check.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 constexpr std::size_t v4_offset = 12;  // of the four IPv4 bytes in a mapped address
@@ -117,4 +117,4 @@ std::size_t write_packet_info(const Address& source, unsigned interface, Family 
                           .ipi_addr = {}});
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -17,7 +17,7 @@
 #include "system/io/process/forks.hpp"
 #include "system/io/process/unique_fd.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// The kind of a socket, given by the address it is bound to. A v6 socket is dual-stack: it
 /// reaches IPv4 addresses too, in their mapped form.
@@ -133,4 +133,4 @@ inline constexpr std::size_t packet_info_bytes = CMSG_SPACE(sizeof(in6_pktinfo))
 std::size_t write_packet_info(const Address& source, unsigned interface, Family of_socket,
                               std::byte* control);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -9,7 +9,7 @@
 
 #include "system/io/process/unique_fd.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// File descriptors held in reserve, so that members still get in when the process has no other.
 class SpareDescriptors {
@@ -36,4 +36,4 @@ class SpareDescriptors {
   std::vector<UniqueFd> held_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -12,7 +12,7 @@
 #include "rollcall/shards.hpp"
 #include "system/io/process/shielded.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// What a program has seen of a state. advance() returns whether it should get this one, and
 /// repeat() makes that true for the next.
@@ -87,4 +87,4 @@ class StateReader {
   std::atomic<bool> is_due_ = true;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

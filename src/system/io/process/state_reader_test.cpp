@@ -6,7 +6,7 @@
 
 #include <gmock/gmock.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 using testing::ElementsAre;
@@ -59,4 +59,4 @@ TEST_F(StateReaderTest, RepeatsAStateOnlyAfterAnErrorAndOnlyOnceItIsConfirmed) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -11,7 +11,7 @@
 #include "base/check.hpp"
 #include "system/io/process/exceptions.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 struct Start {
@@ -84,4 +84,4 @@ void Thread::finish() {
   if (running_) join();
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

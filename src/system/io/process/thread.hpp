@@ -7,7 +7,7 @@
 
 #include <pthread.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// A named thread of the library.
 ///
@@ -48,4 +48,4 @@ class Thread {
   bool running_ = false;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

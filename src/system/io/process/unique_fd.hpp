@@ -4,8 +4,8 @@
 
 #include "system/os/unique_fd.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 using os::UniqueFd;
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

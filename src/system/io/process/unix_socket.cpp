@@ -13,7 +13,7 @@
 
 #include "system/os/pidfd.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 using ControlBuffer = std::array<char, CMSG_SPACE(passed_descriptors_max * sizeof(int))>;
@@ -113,4 +113,4 @@ UniqueFd open_visible_peer(int socket) {
   return is_known && peer.pid > 0 ? os::open_pidfd(peer.pid) : UniqueFd();
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

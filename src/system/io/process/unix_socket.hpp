@@ -13,7 +13,7 @@
 
 /// Non-blocking Unix stream sockets. A name is a path, or "@" and a name in the abstract namespace.
 /// Errors are values of errno.
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 inline constexpr std::size_t socket_name_bytes_max = 107;
 /// In one message. The kernel closes those that do not fit.
@@ -36,4 +36,4 @@ UniqueFd open_peer(int socket);
 /// Needs a process that has a pid in this namespace. If it has ended, the pid may be another's.
 UniqueFd open_visible_peer(int socket);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -11,7 +11,7 @@
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 TEST(UnixSocketTest, OpensItsPeerWithAndWithoutTheOptionOfNewKernels) {
@@ -29,4 +29,4 @@ TEST(UnixSocketTest, OpensItsPeerWithAndWithoutTheOptionOfNewKernels) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 #include "system/io/process/exceptions.hpp"
 #include "system/io/process/shielded.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 void run_job(const std::function<void()>& job, const Worker::OnException& on_exception) noexcept {
@@ -91,4 +91,4 @@ Worker::~Worker() {
   thread_.finish();
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -14,7 +14,7 @@
 
 #include "system/io/process/thread.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// One thread for jobs that may block; it starts with the first job.
 ///
@@ -66,4 +66,4 @@ class Worker {
   Thread thread_;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -9,7 +9,7 @@
 #include "system/io/process/eventually_test.hpp"
 #include "system/io/process/exceptions.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 TEST(WorkerTest, RunsJobsInOrderAndFinishesThemAtTheEnd) {
@@ -77,4 +77,4 @@ TEST(WorkerTest, AbandonsWhatIsStuckAndDropsTheRest) {
 }
 
 }  // namespace
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -15,7 +15,7 @@
 
 #include "system/io/tls/tls_context.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 using SocketError = boost::system::error_code;
 
@@ -74,4 +74,4 @@ enum class TlsFault : std::uint8_t {
 };
 TlsFault tls_fault_of(const SocketError& code);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -6,7 +6,7 @@
 
 #include "system/io/tls/tls_context.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 class TlsContext {
  public:
@@ -21,4 +21,4 @@ class TlsContext {
   boost::asio::ssl::context context;
 };
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -6,7 +6,7 @@
 
 #include "system/io/tls/byte_stream.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 class PlainStream final : public ByteStream {
@@ -36,4 +36,4 @@ std::unique_ptr<ByteStream> make_plain_stream(boost::asio::ip::tcp::socket& sock
   return std::make_unique<PlainStream>(socket);
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

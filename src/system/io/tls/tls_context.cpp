@@ -15,7 +15,7 @@
 
 #include "system/io/tls/context_parts.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 namespace asio = boost::asio;
@@ -131,4 +131,4 @@ std::expected<TlsIdentity, TlsProblem> make_server_identity(const TlsFiles& file
                      .valid_until = moment(X509_get0_notAfter(certificate))};
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 
 /// The certificate and the trusted authorities of one side of TLS. Opaque, so that other code does
 /// not depend on OpenSSL.
@@ -47,4 +47,4 @@ struct TlsIdentity {
 /// certificate of theirs.
 std::expected<TlsIdentity, TlsProblem> make_server_identity(const TlsFiles& files);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io

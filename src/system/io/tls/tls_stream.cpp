@@ -14,7 +14,7 @@
 #include "system/io/tls/byte_stream.hpp"
 #include "system/io/tls/context_parts.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::io {
 namespace {
 
 namespace asio = boost::asio;
@@ -122,4 +122,4 @@ TlsFault tls_fault_of(const SocketError& code) {
   }
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::io
