@@ -49,17 +49,18 @@ CmdValues take_values(std::vector<std::string>& words,
   return values;
 }
 
-std::unexpected<Failure> wrong_cmd_value(const char* flag, const std::string& value,
-                                         const std::string& allowed) {
-  return std::unexpected(Failure{.code = ExitCode::usage,
-                                 .what = flag,
-                                 .why = "found '" + shown(value) + "'",
-                                 .todo = "allowed: " + allowed});
+std::unexpected<terminal::Failure> wrong_cmd_value(const char* flag, const std::string& value,
+                                                   const std::string& allowed) {
+  return std::unexpected(terminal::Failure{.code = terminal::ExitCode::usage,
+                                           .what = flag,
+                                           .why = "found '" + shown(value) + "'",
+                                           .todo = "allowed: " + allowed});
 }
 
-std::unexpected<Failure> advise_line(std::string why, const std::vector<std::string>& words) {
-  return bad_usage("command line", std::move(why),
-                   "run: rollcall " + joined(words, " ", shell_word));
+std::unexpected<terminal::Failure> advise_line(std::string why,
+                                               const std::vector<std::string>& words) {
+  return terminal::bad_usage("command line", std::move(why),
+                             "run: rollcall " + joined(words, " ", shell_word));
 }
 
 /// HOST:PORT of "http://HOST:PORT/".
@@ -69,7 +70,7 @@ std::string authority_of(std::string_view url) {
 }
 
 /// `given` has all three flags of GroupMembershipConsensus's server.
-std::unexpected<Failure> advise_server_line(const CmdValues& given) {
+std::unexpected<terminal::Failure> advise_server_line(const CmdValues& given) {
   std::vector<std::string> peers;
   for (const auto url : std::views::split(given.at("cluster"), ',')) {
     peers.push_back(authority_of({url.begin(), url.end()}));
@@ -86,7 +87,7 @@ std::unexpected<Failure> advise_server_line(const CmdValues& given) {
   return wrong_cmd_value("--id", id, "1 to " + count + ", its place in --cluster");
 }
 
-std::unexpected<Failure> advise_agent_line(std::vector<std::string> line) {
+std::unexpected<terminal::Failure> advise_agent_line(std::vector<std::string> line) {
   const std::vector<std::string> ports = agent::missing_dgm_flags(line);
   std::string why = "a command is missing, and these are flags of an agent";
   if (!ports.empty()) why += "; the added flags open DGM's ports to the network";
@@ -96,7 +97,7 @@ std::unexpected<Failure> advise_agent_line(std::vector<std::string> line) {
 }
 
 /// mp2-node's script takes a host and the members' port: `monitor localhost 8080`.
-Outcome<void> refuse_monitor_of_port(const std::vector<std::string>& words) {
+terminal::Outcome<void> refuse_monitor_of_port(const std::vector<std::string>& words) {
   if (words.size() != 3 || words[1].starts_with('-')) return {};
   const std::string control = agent::control_address_of(words[2]);
   if (control.empty()) return {};
@@ -113,7 +114,8 @@ bool names_a_topic(const std::vector<std::string>& words) {
 
 }  // namespace
 
-Outcome<void> refuse_foreign_line(const std::vector<std::string>& words, bool has_node_id) {
+terminal::Outcome<void> refuse_foreign_line(const std::vector<std::string>& words,
+                                            bool has_node_id) {
   if (words.empty() && has_node_id) {
     return advise_line("a command is missing, and NODE_ID is the name of an agent", {"agent"});
   }
@@ -139,8 +141,8 @@ Outcome<void> refuse_foreign_line(const std::vector<std::string>& words, bool ha
   return advise_agent_line(words);
 }
 
-Outcome<std::vector<std::string>> without_cmd_flag(const std::vector<std::string>& words,
-                                                   const std::function<bool()>& has_default_agent) {
+terminal::Outcome<std::vector<std::string>> without_cmd_flag(
+    const std::vector<std::string>& words, const std::function<bool()>& has_default_agent) {
   std::vector<std::string> line = flags_of_line(words);
   CmdValues values = take_values(line, {"cmd", "arg1", "arg2", "port", "control-port"});
   if (!values.contains("cmd")) return words;

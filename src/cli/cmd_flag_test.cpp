@@ -7,8 +7,8 @@
 namespace rollcall::cli {
 namespace {
 
-Outcome<std::vector<std::string>> translated(const std::vector<std::string>& words,
-                                             bool has_default_agent = true) {
+terminal::Outcome<std::vector<std::string>> translated(const std::vector<std::string>& words,
+                                                       bool has_default_agent = true) {
   return without_cmd_flag(words, [has_default_agent] { return has_default_agent; });
 }
 

@@ -22,7 +22,7 @@ std::filesystem::path own_directory() {
 
 }  // namespace
 
-Outcome<int> run_in_lab_program(Line line) {
+terminal::Outcome<int> run_in_lab_program(terminal::Line line) {
   std::vector<char*> arguments{const_cast<char*>(lab_program)};
   for (const char* const word : line) arguments.push_back(const_cast<char*>(word));
   arguments.push_back(nullptr);
@@ -33,7 +33,7 @@ Outcome<int> run_in_lab_program(Line line) {
   if (errno == ENOENT) execvp(lab_program, arguments.data());
   const int error = errno;
 
-  Failure failure{.code = ExitCode::no_program, .what = line.front()};
+  terminal::Failure failure{.code = terminal::ExitCode::no_program, .what = line.front()};
   if (error == ENOENT) {
     failure.why = "this command needs the program rollcall-lab, which is neither in " +
                   directory.string() + " nor in PATH";

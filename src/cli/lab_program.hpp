@@ -11,6 +11,6 @@ namespace rollcall::cli {
 /// file, then through PATH.
 ///
 /// Errors: returns only if it could not be started.
-Outcome<int> run_in_lab_program(Line line);
+terminal::Outcome<int> run_in_lab_program(terminal::Line line);
 
 }  // namespace rollcall::cli

@@ -18,8 +18,8 @@
 namespace rollcall::cli {
 namespace {
 
-void add_all_commands(CLI::App& program, Invocation& invocation) {
-  agent::add_flags(add_command(program, "agent", "Run one member"));
+void add_all_commands(CLI::App& program, terminal::Invocation& invocation) {
+  agent::add_flags(terminal::add_command(program, "agent", "Run one member"));
   add_init_command(program, invocation);
   add_cluster_commands(program, invocation);
   add_member_commands(program, invocation);
@@ -43,20 +43,22 @@ void add_all_commands(CLI::App& program, Invocation& invocation) {
   add_service_commands(program, invocation);
   add_report_command(program, invocation);
   add_doctor_command(program, invocation);
-  add_command(program, "simulate", "Run a cluster in virtual time, with faults and checkers");
-  add_command(program, "plan", "Predict detection times, load and mistakes of a planned cluster");
-  add_tree_commands(program, invocation);
+  terminal::add_command(program, "simulate",
+                        "Run a cluster in virtual time, with faults and checkers");
+  terminal::add_command(program, "plan",
+                        "Predict detection times, load and mistakes of a planned cluster");
+  terminal::add_tree_commands(program, invocation);
 }
 
 /// The agent's flags are keys of its configuration too.
-Outcome<int> run_agent(Line line) {
+terminal::Outcome<int> run_agent(terminal::Line line) {
   return agent::run_agent(static_cast<int>(line.size()), line.data());
 }
 
 }  // namespace
 
 int run_rollcall(int argc, const char* const* argv) {
-  const Program program{
+  const terminal::Program program{
       .overview = overview,
       .add_commands = add_all_commands,
       .own_readers = {
@@ -71,7 +73,7 @@ int run_rollcall(int argc, const char* const* argv) {
   }
   std::vector<const char*> line{"rollcall"};
   for (const std::string& word : *words) line.push_back(word.c_str());
-  return run_program(program, static_cast<int>(line.size()), line.data());
+  return terminal::run_program(program, static_cast<int>(line.size()), line.data());
 }
 
 }  // namespace rollcall::cli

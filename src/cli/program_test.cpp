@@ -167,7 +167,7 @@ TEST(CliProgram, ExplainsEveryMisuseInOneLine) {
        "allowed\n"},
   };
   for (const Case& misuse : cases) {
-    const Result result = run(misuse.words);
+    const terminal::Result result = run(misuse.words);
     EXPECT_EQ(result.status, 2) << misuse.message;
     EXPECT_EQ(result.err, misuse.message);
     EXPECT_THAT(result.out, IsEmpty());
@@ -184,7 +184,7 @@ TEST(CliProgram, SaysThatNoAgentAnswers) {
     std::vector<std::string> words = split_words(command);
     const auto rest = std::ranges::find(words, "--");
     words.insert(rest, {"--http", "127.0.0.1:1"});
-    const Result result = run(words);
+    const terminal::Result result = run(words);
     EXPECT_EQ(result.status, 3) << command;
     const bool is_family = words.front() == "group";
     EXPECT_EQ(result.err, "rollcall: " + words.front() + (is_family ? " " + words.at(1) : "") +
@@ -203,7 +203,7 @@ TEST(CliProgram, HelpsWithEverythingThereIs) {
 }
 
 TEST(CliProgram, TellsItsVersion) {
-  const Result result = run({"version"});
+  const terminal::Result result = run({"version"});
 
   EXPECT_EQ(result.status, 0);
   EXPECT_EQ(result.out, "rollcall " + std::string(version()) + " (commit " +
@@ -212,8 +212,10 @@ TEST(CliProgram, TellsItsVersion) {
 }
 
 TEST(CliProgram, ReadsOneDashAsTwo) {
-  const Result one = run(split_words("config dump -json -handler all=true -allow=10.0.0.0/24"));
-  const Result two = run(split_words("config dump --json --handler all=true --allow=10.0.0.0/24"));
+  const terminal::Result one =
+      run(split_words("config dump -json -handler all=true -allow=10.0.0.0/24"));
+  const terminal::Result two =
+      run(split_words("config dump --json --handler all=true --allow=10.0.0.0/24"));
 
   EXPECT_EQ(one.status, 0) << one.err;
   EXPECT_THAT(one.out, HasSubstr("\"10.0.0.0/24\""));

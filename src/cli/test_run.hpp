@@ -12,8 +12,8 @@
 namespace rollcall::cli {
 
 /// Runs `rollcall WORDS…` in this process.
-inline Result run(std::vector<std::string> words) {
-  return run_words(run_rollcall, std::move(words));
+inline terminal::Result run(std::vector<std::string> words) {
+  return terminal::run_words(run_rollcall, std::move(words));
 }
 
 }  // namespace rollcall::cli

@@ -46,8 +46,9 @@ std::string advice_on_certificate(const std::string& reason) {
   return "name a PEM file with the CA that issued it: --ca-file FILE, or ROLLCALL_CA_FILE";
 }
 
-Failure not_an_agent(const AgentOptions& options, const std::string& what, const std::string& why) {
-  return {.code = ExitCode::no_agent,
+terminal::Failure not_an_agent(const AgentOptions& options, const std::string& what,
+                               const std::string& why) {
+  return {.code = terminal::ExitCode::no_agent,
           .what = what,
           .why = "the server at " + options.http + " is not a rollcall agent (" + why + ")",
           .todo = "name the agent's HTTP address with --http HOST:PORT"};
@@ -122,34 +123,34 @@ std::expected<std::vector<http::ServerAddress>, http::ClientError> servers_of(
   return servers;
 }
 
-Failure failure_of(const http::ClientError& error, const AgentOptions& options,
-                   const std::string& what) {
+terminal::Failure failure_of(const http::ClientError& error, const AgentOptions& options,
+                             const std::string& what) {
   switch (error.code) {
     case http::ClientErrorCode::bad_address:
-      return {.code = ExitCode::usage,
+      return {.code = terminal::ExitCode::usage,
               .what = what,
               .why = "--http: " + error.message,
               .todo = "write it as 127.0.0.1:7480 or [::1]:7480"};
     case http::ClientErrorCode::exhausted:
-      return {.code = ExitCode::no_agent, .what = what, .why = error.message};
+      return {.code = terminal::ExitCode::no_agent, .what = what, .why = error.message};
     case http::ClientErrorCode::not_http:
       return not_an_agent(options, what, error.message);
     case http::ClientErrorCode::bad_status:
       return failure_of_status(error.status, error.body, what);
     case http::ClientErrorCode::not_tls:
-      return {.code = ExitCode::no_agent,
+      return {.code = terminal::ExitCode::no_agent,
               .what = what,
               .why = "the server at " + options.http + " does not use TLS",
               .todo = "write --http " + without_scheme(options.http),
               .answers = true};
     case http::ClientErrorCode::untrusted:
-      return {.code = ExitCode::no_agent,
+      return {.code = terminal::ExitCode::no_agent,
               .what = what,
               .why = options.http + ": " + error.message,
               .todo = advice_on_certificate(error.message),
               .answers = true};
     case http::ClientErrorCode::unknown_here:
-      return {.code = ExitCode::no_agent,
+      return {.code = terminal::ExitCode::no_agent,
               .what = what,
               .why = options.http + ": " + error.message,
               .todo = "give a certificate that its --http-client-ca-file accepts: --cert-file FILE",
@@ -160,16 +161,18 @@ Failure failure_of(const http::ClientError& error, const AgentOptions& options,
     case http::ClientErrorCode::broken:
       break;
   }
-  return {.code = ExitCode::no_agent,
+  return {.code = terminal::ExitCode::no_agent,
           .what = what,
           .why = "no agent answers at " + options.http + " (" + error.message + ")",
           .todo = advice_on_absence(
               servers_of(options).value_or(std::vector{http::ServerAddress()}).front())};
 }
 
-Failure failure_of_status(unsigned status, const std::string& body, const std::string& what) {
+terminal::Failure failure_of_status(unsigned status, const std::string& body,
+                                    const std::string& what) {
   const api::ErrorDetail error = api::answer_or_default<api::Error>(body).error;
-  Failure failure{.code = ExitCode::refused, .what = what, .todo = advice_for(status)};
+  terminal::Failure failure{
+      .code = terminal::ExitCode::refused, .what = what, .todo = advice_for(status)};
   if (!error.message.empty()) {
     failure.why = error.message;
     failure.agent_code = error.code;
@@ -198,20 +201,21 @@ Failure failure_of_status(unsigned status, const std::string& body, const std::s
   return failure;
 }
 
-Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what) {
+terminal::Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what) {
   const auto servers = servers_of(options);
   if (!servers) return std::unexpected(failure_of(servers.error(), options, what));
   if (const std::string problem = token_file_problem(options.token); !problem.empty()) {
-    return bad_usage(what, "--token: " + problem);
+    return terminal::bad_usage(what, "--token: " + problem);
   }
   return client::Client(
       *servers, [given = options.token](const auto& server) { return token_for(server, given); },
       routing_for(options.http, servers->size()));
 }
 
-Outcome<void> ask_members(const AgentOptions& options, const std::string& what,
-                          client::Request<api::Text> request, std::chrono::milliseconds time,
-                          const std::function<void(const QueryAnswer&)>& on_answer) {
+terminal::Outcome<void> ask_members(const AgentOptions& options, const std::string& what,
+                                    client::Request<api::Text> request,
+                                    std::chrono::milliseconds time,
+                                    const std::function<void(const QueryAnswer&)>& on_answer) {
   const auto agent = client_of(options, what);
   if (!agent) return std::unexpected(agent.error());
   request.query.emplace_back("timeout", duration_text(time));
@@ -223,7 +227,7 @@ Outcome<void> ask_members(const AgentOptions& options, const std::string& what,
   const auto end =
       agent->follow_query(std::move(request), {.open = patience, .silence = patience}, pass_on);
   if (!end) return std::unexpected(failure_of(end.error(), options, what));
-  if (*end && !(*end)->error.empty()) return refused(what, (*end)->error, "try again");
+  if (*end && !(*end)->error.empty()) return terminal::refused(what, (*end)->error, "try again");
   return {};
 }
 
@@ -232,7 +236,7 @@ http::Flow flushed() {
 }
 
 void print_body(const std::string& body) {
-  print_json(Json::parse(body));
+  terminal::print_json(terminal::Json::parse(body));
 }
 
 std::string staleness_text(const std::optional<api::Freshness>& freshness) {
@@ -250,7 +254,7 @@ std::string staleness_text(const std::optional<api::Freshness>& freshness) {
 
 void tell_staleness(const std::optional<api::Freshness>& freshness, const std::string& what) {
   const std::string text = staleness_text(freshness);
-  if (!text.empty()) remark(what, text);
+  if (!text.empty()) terminal::remark(what, text);
 }
 
 }  // namespace rollcall::cli

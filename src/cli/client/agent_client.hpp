@@ -42,25 +42,26 @@ void add_agent_flags(CLI::App& command, AgentOptions& options);
 AgentOptions agent_of_environment(const std::string& http);
 
 /// A client of the agent; `what` is the command, for messages. Errors: usage.
-Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what);
+terminal::Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what);
 
 /// The addresses of the agents, read. There is at least one.
 std::expected<std::vector<http::ServerAddress>, http::ClientError> servers_of(
     const AgentOptions& options);
 /// The failure that an error of the client means to the user.
-Failure failure_of(const http::ClientError& error, const AgentOptions& options,
-                   const std::string& what);
+terminal::Failure failure_of(const http::ClientError& error, const AgentOptions& options,
+                             const std::string& what);
 /// The failure that an answer with an error status means to the user.
-Failure failure_of_status(unsigned status, const std::string& body, const std::string& what);
+terminal::Failure failure_of_status(unsigned status, const std::string& body,
+                                    const std::string& what);
 
 /// Calls an operation of the agent.
 ///
 /// Errors: no_agent when nothing (or nothing of rollcall's) answers; refused, with the agent's
 ///         own words, for a status other than 2xx; usage for an address that is none.
 template <class T, class Body>
-Outcome<client::AnswerOf<T>> ask(const AgentOptions& options, const std::string& what,
-                                 const api::Operation<T, Body>& operation,
-                                 const client::Request<Body>& request = {}) {
+terminal::Outcome<client::AnswerOf<T>> ask(const AgentOptions& options, const std::string& what,
+                                           const api::Operation<T, Body>& operation,
+                                           const client::Request<Body>& request = {}) {
   const auto agent = client_of(options, what);
   if (!agent) return std::unexpected(agent.error());
   auto answer = agent->call(operation, request);
@@ -71,9 +72,10 @@ Outcome<client::AnswerOf<T>> ask(const AgentOptions& options, const std::string&
 /// Sends a query that may take this long, and hands on each answer as it comes.
 ///
 /// Errors: as ask(); and refused, if the query ended with an error.
-Outcome<void> ask_members(const AgentOptions& options, const std::string& what,
-                          client::Request<api::Text> request, std::chrono::milliseconds time,
-                          const std::function<void(const QueryAnswer&)>& on_answer);
+terminal::Outcome<void> ask_members(const AgentOptions& options, const std::string& what,
+                                    client::Request<api::Text> request,
+                                    std::chrono::milliseconds time,
+                                    const std::function<void(const QueryAnswer&)>& on_answer);
 
 /// Flushes stdout, because whoever waits for a stream may be a program. Stops when nobody reads.
 http::Flow flushed();
@@ -83,21 +85,23 @@ void print_body(const std::string& body);
 
 /// Ends a command with its answer: as the agent sent it with --json, and otherwise through `print`.
 template <class T, class Print>
-Outcome<ExitCode> present(const AgentOptions& options, const Outcome<client::Answer<T>>& answer,
-                          const Print& print) {
+terminal::Outcome<terminal::ExitCode> present(const AgentOptions& options,
+                                              const terminal::Outcome<client::Answer<T>>& answer,
+                                              const Print& print) {
   if (!answer) return std::unexpected(answer.error());
   if (options.json) {
     print_body(answer->body);
   } else {
     print(*answer);
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 /// Likewise, with a line that does not depend on the answer.
 template <class T>
-Outcome<ExitCode> present_line(const AgentOptions& options,
-                               const Outcome<client::Answer<T>>& answer, const std::string& line) {
+terminal::Outcome<terminal::ExitCode> present_line(
+    const AgentOptions& options, const terminal::Outcome<client::Answer<T>>& answer,
+    const std::string& line) {
   return present(options, answer, [&line](const T&) { std::cout << line << '\n'; });
 }
 

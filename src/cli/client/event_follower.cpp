@@ -24,7 +24,7 @@ class EventFollower {
         plan_(plan),
         last_(plan.since) {}
 
-  Outcome<ExitCode> run() {
+  terminal::Outcome<terminal::ExitCode> run() {
     const auto client = client_of(agent_, "events");
     if (!client) return std::unexpected(client.error());
     if (auto first = look(); !first) return std::unexpected(first.error());
@@ -41,7 +41,7 @@ class EventFollower {
       if (last_ == before) std::this_thread::sleep_for(retry_pause_min);
       if (auto again = look_again(); !again) return std::unexpected(again.error());
     }
-    return ExitCode::done;
+    return terminal::ExitCode::done;
   }
 
  private:
@@ -50,36 +50,38 @@ class EventFollower {
   [[nodiscard]] bool has_all() const { return !plan_.follow && last_ >= newest_; }
 
   /// Learns how far the agent is, and whether it is still the same process.
-  Outcome<void> look() {
+  terminal::Outcome<void> look() {
     const auto asked_at = LeaseClock::now();
     const auto status = ask(agent_, "events", api::get_status, {.timeout = 5s});
     if (!status) return std::unexpected(status.error());
     newest_ = status->event_index;
     if (const auto why = origin_ ? origin_->why_renumbered(*status) : std::nullopt) {
-      remark("events", *why);
+      terminal::remark("events", *why);
       last_ = origin_->is_new_process(*status) ? 0 : newest_;
     } else if (newest_ < last_) {
-      remark("events", "the newest event is " + std::to_string(newest_) + ", not " +
-                           std::to_string(last_) +
-                           ": after a restart, event numbers start at 1 again");
+      terminal::remark("events", "the newest event is " + std::to_string(newest_) + ", not " +
+                                     std::to_string(last_) +
+                                     ": after a restart, event numbers start at 1 again");
       last_ = 0;
     }
     origin_.emplace(*status, asked_at);
     return {};
   }
 
-  Outcome<void> look_again() {
+  terminal::Outcome<void> look_again() {
     const Clock::time_point deadline = Clock::now() + plan_.retry;
     std::chrono::milliseconds pause = retry_pause_min;
-    Outcome<void> looked = look();
+    terminal::Outcome<void> looked = look();
     if (!looked && plan_.retry > 0ms) {
-      remark("events", "the agent at " + agent_.http + " stopped answering; trying again");
+      terminal::remark("events",
+                       "the agent at " + agent_.http + " stopped answering; trying again");
     }
-    while (!looked && looked.error().code == ExitCode::no_agent && Clock::now() < deadline) {
+    while (!looked && looked.error().code == terminal::ExitCode::no_agent &&
+           Clock::now() < deadline) {
       std::this_thread::sleep_for(pause);
       pause = std::min(pause * 2, retry_pause_max);
       looked = look();
-      if (looked) remark("events", "the agent answers again");
+      if (looked) terminal::remark("events", "the agent answers again");
     }
     return looked;
   }
@@ -88,7 +90,7 @@ class EventFollower {
     const std::uint64_t index = api::answer_or_default<api::Event>(event.data).index;
     if (index == 0) {  // not about a member: the agent's last word, or a hole in what it kept
       const auto gap = api::answer_or_default<api::Gap>(event.data);
-      remark("events", gap.message.empty() ? event.data : gap.message);
+      terminal::remark("events", gap.message.empty() ? event.data : gap.message);
       if (event.type == "gap") last_ = gap.until;
       return http::Flow::go_on;
     }
@@ -103,7 +105,7 @@ class EventFollower {
 
   const AgentOptions& agent_;
   FollowPlan plan_;
-  Colours colours_ = stdout_colours();
+  terminal::Colours colours_ = terminal::stdout_colours();
   std::uint64_t last_ = 0;
   std::uint64_t newest_ = 0;
   std::optional<client::EventOrigin> origin_;
@@ -111,7 +113,8 @@ class EventFollower {
 
 }  // namespace
 
-Outcome<ExitCode> print_events(const AgentOptions& agent, const FollowPlan& plan) {
+terminal::Outcome<terminal::ExitCode> print_events(const AgentOptions& agent,
+                                                   const FollowPlan& plan) {
   return EventFollower(agent, plan).run();
 }
 

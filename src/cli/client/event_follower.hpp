@@ -25,6 +25,7 @@ struct FollowPlan {
 /// Order:  the agent's. After a break, reading continues after the last index seen. A restarted
 ///         agent counts from 1 again, and is then read from the beginning.
 /// Errors: no_agent, if it did not answer at first, or did not answer again within the retry time.
-Outcome<ExitCode> print_events(const AgentOptions& agent, const FollowPlan& plan);
+terminal::Outcome<terminal::ExitCode> print_events(const AgentOptions& agent,
+                                                   const FollowPlan& plan);
 
 }  // namespace rollcall::cli

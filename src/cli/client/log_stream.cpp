@@ -17,7 +17,7 @@ constexpr http::FollowTimeouts log_timeouts{.open = std::chrono::seconds(15)};
 
 void complain(const std::string& member, const std::string& what) {
   std::cout << std::flush;
-  remark("logs", member + ": " + what);
+  terminal::remark("logs", member + ": " + what);
 }
 
 class Reader {
@@ -44,17 +44,19 @@ class Reader {
 
   [[nodiscard]] bool has_begun() const { return has_begun_; }
 
-  Outcome<LogTally> result() {
+  terminal::Outcome<LogTally> result() {
     if (!std::cout.good()) {
-      return refused("logs", "the output cannot be written", "check the disk that it goes to");
+      return terminal::refused("logs", "the output cannot be written",
+                               "check the disk that it goes to");
     }
     if (has_end_ && error_.empty() && tally_.asked > 0) return std::move(tally_);
     if (has_end_ && error_.empty()) {
-      return refused("logs", "no member matches, so none was asked",
-                     "check 'rollcall members' and 'rollcall services'");
+      return terminal::refused("logs", "no member matches, so none was asked",
+                               "check 'rollcall members' and 'rollcall services'");
     }
-    return refused("logs", error_.empty() ? "the agent stopped before all answers were in" : error_,
-                   "ask again");
+    return terminal::refused(
+        "logs", error_.empty() ? "the agent stopped before all answers were in" : error_,
+        "ask again");
   }
 
  private:
@@ -81,24 +83,27 @@ class Reader {
 };
 
 template <class T, class Body>
-Outcome<LogTally> follow_logs(const AskedMembers& options, const api::Operation<T, Body>& operation,
-                              const client::Request<Body>& request, const OnFound& on_found) {
+terminal::Outcome<LogTally> follow_logs(const AskedMembers& options,
+                                        const api::Operation<T, Body>& operation,
+                                        const client::Request<Body>& request,
+                                        const OnFound& on_found) {
   const auto agent = client_of(options.agent, "logs");
   if (!agent) return std::unexpected(agent.error());
-  const PatientOutput output;
+  const terminal::PatientOutput output;
   Reader reader(options, on_found);
   const auto end = agent->follow(operation, request, log_timeouts,
                                  [&reader](const auto& event) { return reader.on_event(event); });
   if (!end && reader.has_begun()) {
-    return refused("logs",
-                   "the connection to the agent ended before all answers were in, so lines are "
-                   "missing; it ends when the output is not read for 30 s",
-                   "ask again, and write the output to a file");
+    return terminal::refused(
+        "logs",
+        "the connection to the agent ended before all answers were in, so lines are "
+        "missing; it ends when the output is not read for 30 s",
+        "ask again, and write the output to a file");
   }
   if (!end) {
-    Failure failure = failure_of(end.error(), options.agent, "logs");
+    terminal::Failure failure = failure_of(end.error(), options.agent, "logs");
     // The agent reads the times and names that were typed. Nothing found is another matter.
-    if (failure.agent_code == "invalid-value") failure.code = ExitCode::usage;
+    if (failure.agent_code == "invalid-value") failure.code = terminal::ExitCode::usage;
     return std::unexpected(std::move(failure));
   }
   return reader.result();
@@ -116,7 +121,7 @@ void add_asked_members(CLI::App& command, AskedMembers& options, const char* def
   add_list("--tag", options.tags, "Ask only members with this tag; repeatable", "K=V");
   command.add_option("--service", options.service, "Ask only members that offer this service")
       ->type_name("NAME");
-  add_duration(command, "--timeout", options.timeout, "How long to wait for answers")
+  terminal::add_duration(command, "--timeout", options.timeout, "How long to wait for answers")
       ->capture_default_str();
   add_agent_flags(command, options.agent);
 }
@@ -130,14 +135,14 @@ client::Parameters AskedMembers::parameters() const {
   return query;
 }
 
-Outcome<LogTally> search_logs(const AskedMembers& options, const client::Parameters& search,
-                              const OnFound& on_found) {
+terminal::Outcome<LogTally> search_logs(const AskedMembers& options,
+                                        const client::Parameters& search, const OnFound& on_found) {
   client::Parameters query = options.parameters();
   query.insert(query.end(), search.begin(), search.end());
   return follow_logs(options, api::search_logs, {.query = std::move(query)}, on_found);
 }
 
-Outcome<LogTally> generate_logs(const AskedMembers& options, const api::LogOrder& order) {
+terminal::Outcome<LogTally> generate_logs(const AskedMembers& options, const api::LogOrder& order) {
   return follow_logs(options, api::generate_logs, {.query = options.parameters(), .body = order},
                      [](const api::Found&) {});
 }

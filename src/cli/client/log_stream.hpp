@@ -40,8 +40,8 @@ using OnFound = std::function<void(const api::Found&)>;
 // and so is what each remarks. With --json, the events are printed instead.
 //
 // Errors: as ask(); and refused, if the agent stopped before all answers were in.
-Outcome<LogTally> search_logs(const AskedMembers& options, const client::Parameters& search,
-                              const OnFound& on_found);
-Outcome<LogTally> generate_logs(const AskedMembers& options, const api::LogOrder& order);
+terminal::Outcome<LogTally> search_logs(const AskedMembers& options,
+                                        const client::Parameters& search, const OnFound& on_found);
+terminal::Outcome<LogTally> generate_logs(const AskedMembers& options, const api::LogOrder& order);
 
 }  // namespace rollcall::cli

@@ -75,14 +75,15 @@ http::Flow take_view(const http::StreamEvent& event, ViewPlan& plan, const OnVie
   const auto mark = api::answer_or_default<StreamMark>(event.data);
   const std::optional<std::uint64_t> number = mark.*plan.number;
   if (!number || (event.type != plan.event && event.type != "reset")) {
-    remark(plan.what, mark.message.empty() ? event.data : mark.message);
+    terminal::remark(plan.what, mark.message.empty() ? event.data : mark.message);
     return http::Flow::go_on;
   }
   if (event.type == "reset" && plan.since) {
     const std::string last = std::to_string(*plan.since);
-    remark(plan.what, (*plan.since > *number ? "there is no view " + last + " yet"
-                                             : "the views after " + last + " are no longer kept") +
-                          "; continuing with the current one");
+    terminal::remark(plan.what,
+                     (*plan.since > *number ? "there is no view " + last + " yet"
+                                            : "the views after " + last + " are no longer kept") +
+                         "; continuing with the current one");
   }
   plan.since = number;
   return on_view(event.data);
@@ -90,7 +91,8 @@ http::Flow take_view(const http::StreamEvent& event, ViewPlan& plan, const OnVie
 
 }  // namespace
 
-Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnView& on_view) {
+terminal::Outcome<terminal::ExitCode> read_views(const AgentOptions& agent, ViewPlan plan,
+                                                 const OnView& on_view) {
   const auto client = client_of(agent, plan.what);
   if (!client) return std::unexpected(client.error());
   std::chrono::milliseconds pause = retry_pause_min;
@@ -105,9 +107,9 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
     const auto end =
         client->follow({.target = next_target(plan)}, http::watch_timeouts,
                        {.opened = [&has_opened] { has_opened = true; }, .event = on_event});
-    if (end == http::StreamEnd::stopped) return ExitCode::done;
+    if (end == http::StreamEnd::stopped) return terminal::ExitCode::done;
     if (!end && plan.awaits_group && is_unknown_group(end.error())) {
-      if (is_first) remark(plan.what, "nobody has joined this group yet; waiting");
+      if (is_first) terminal::remark(plan.what, "nobody has joined this group yet; waiting");
       well_at = Clock::now();
       std::this_thread::sleep_for(retry_pause_min);
       continue;
@@ -119,7 +121,8 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
       return std::unexpected(failure_of(end.error(), agent, plan.what));
     }
     if (has_opened && !is_stale) {
-      remark(plan.what, "the agent at " + agent.http + " stopped answering; trying again");
+      terminal::remark(plan.what,
+                       "the agent at " + agent.http + " stopped answering; trying again");
     }
     // An agent that ends every stream at once is not asked in a tight circle.
     std::this_thread::sleep_for(pause);
@@ -127,8 +130,10 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
   }
 }
 
-Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& what,
-                               const std::string& target, std::optional<std::uint64_t> since) {
+terminal::Outcome<terminal::ExitCode> follow_views(const AgentOptions& agent,
+                                                   const std::string& what,
+                                                   const std::string& target,
+                                                   std::optional<std::uint64_t> since) {
   const auto print = [&agent](const std::string& data) {
     std::cout << (agent.json ? data : view_line(data)) << '\n';
     return flushed();

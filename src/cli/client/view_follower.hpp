@@ -47,10 +47,13 @@ using OnView = std::function<http::Flow(const std::string& data)>;
 ///
 /// Errors: what the agent said where it refused; no_agent when it did not answer at first, or not
 ///         again within the time to retry.
-Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnView& on_view);
+terminal::Outcome<terminal::ExitCode> read_views(const AgentOptions& agent, ViewPlan plan,
+                                                 const OnView& on_view);
 
 /// Prints views, as lines or as JSON, until the reader of stdout has gone.
-Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& what,
-                               const std::string& target, std::optional<std::uint64_t> since);
+terminal::Outcome<terminal::ExitCode> follow_views(const AgentOptions& agent,
+                                                   const std::string& what,
+                                                   const std::string& target,
+                                                   std::optional<std::uint64_t> since);
 
 }  // namespace rollcall::cli

@@ -25,11 +25,11 @@ namespace {
 
 using launcher::Cluster;
 
-Outcome<std::chrono::milliseconds> parse_patience(const std::string& text) {
+terminal::Outcome<std::chrono::milliseconds> parse_patience(const std::string& text) {
   const auto duration = parse_duration(text);
   if (!duration || *duration <= Duration::zero()) {
-    return bad_usage("cluster", "--timeout: '" + text + "' is not a positive duration",
-                     "write it as 500ms, 30s or 2m");
+    return terminal::bad_usage("cluster", "--timeout: '" + text + "' is not a positive duration",
+                               "write it as 500ms, 30s or 2m");
   }
   return std::chrono::duration_cast<std::chrono::milliseconds>(*duration);
 }
@@ -43,7 +43,7 @@ struct UpFlags {
   std::string timeout = "30s";
 };
 
-Outcome<ExitCode> run_up(UpFlags& flags, const std::string& driver) {
+terminal::Outcome<terminal::ExitCode> run_up(UpFlags& flags, const std::string& driver) {
   if (flags.up.extra) {
     // Flags for agents that no agent takes would be kept, and refused at every start.
     const auto config =
@@ -61,12 +61,12 @@ Outcome<ExitCode> run_up(UpFlags& flags, const std::string& driver) {
 }
 
 /// Flags that only agents on this machine can have.
-Outcome<ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
-                                const UpFlags& flags) {
+terminal::Outcome<terminal::ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
+                                                    const UpFlags& flags) {
   for (const std::string name : {"--nodes", "--name-prefix", "--base-port", "--base-http",
                                  "--allow-faults", "--encrypt", "--dir"}) {
     if (up.count(name) == 0 && !flags.up.extra) continue;
-    return bad_usage(
+    return terminal::bad_usage(
         "cluster up",
         (flags.up.extra ? "flags behind '--'" : name) + " cannot be used with --inventory",
         "the inventory lists the hosts, and under 'settings' those of their agents");
@@ -77,8 +77,9 @@ Outcome<ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
   return with_cluster(remote, [&](RemoteCluster& cluster) { return cluster.up(seconds); });
 }
 
-void add_up(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
-  auto& up = add_command(family, "up", "Start agents until the cluster has the number asked for");
+void add_up(CLI::App& family, terminal::Invocation& invocation, RemoteOptions& remote) {
+  auto& up = terminal::add_command(family, "up",
+                                   "Start agents until the cluster has the number asked for");
   const auto run = [&remote, &up](UpFlags& given) {
     return here_or_there(
         remote, [&] { return run_up(given, remote.driver); },
@@ -91,7 +92,7 @@ void add_up(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
   launcher::Shape& shape = flags.up.shape;
   up.add_option("--nodes", shape.nodes,
                 "How many nodes; default: as many as there are, or 3 in a new cluster")
-      ->check(whole_number(1, launcher::nodes_max))
+      ->check(terminal::whole_number(1, launcher::nodes_max))
       ->type_name("N");
   up.add_option("--name-prefix", shape.name_prefix,
                 "What each node's name begins with, before its number")
@@ -101,7 +102,7 @@ void add_up(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
                 "Run the agents as plain processes (local), each in its own network namespace "
                 "(netns), or on "
                 "other machines (ssh)")
-      ->check(one_of({"local", "netns", "ssh"}))
+      ->check(terminal::one_of({"local", "netns", "ssh"}))
       ->type_name("local|netns|ssh")
       ->default_str("local");
   add_base_ports(up, shape,
@@ -125,10 +126,11 @@ struct DownFlags {
   bool remove_files = false;
 };
 
-Outcome<ExitCode> run_down(const DownFlags& flags, const RemoteOptions& remote) {
+terminal::Outcome<terminal::ExitCode> run_down(const DownFlags& flags,
+                                               const RemoteOptions& remote) {
   using Files = launcher::DownOptions::Files;
   const Files files = flags.remove_files ? Files::remove : Files::keep;
-  const auto here = [&]() -> Outcome<ExitCode> {
+  const auto here = [&]() -> terminal::Outcome<terminal::ExitCode> {
     const auto patience = parse_patience(flags.timeout);
     if (!patience) return std::unexpected(patience.error());
     return outcome_of(open_cluster(flags.cluster).down({.patience = *patience, .files = files}));
@@ -137,8 +139,9 @@ Outcome<ExitCode> run_down(const DownFlags& flags, const RemoteOptions& remote) 
   return here_or_there(remote, here, [&] { return with_cluster(remote, there); });
 }
 
-void add_down(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
-  auto& down = add_command(family, "down", "Have all agents leave, and kill those that do not");
+void add_down(CLI::App& family, terminal::Invocation& invocation, RemoteOptions& remote) {
+  auto& down =
+      terminal::add_command(family, "down", "Have all agents leave, and kill those that do not");
   auto& flags = on_run<DownFlags>(
       down, invocation, [&remote](const DownFlags& given) { return run_down(given, remote); });
   down.add_flag("--purge", flags.remove_files, "Remove the agents' logs and data too");
@@ -153,61 +156,63 @@ void add_down(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
 // --- status --------------------------------------------------------------------------------------
 
 void print_status(const launcher::ClusterStatus& list) {
-  Table table({{"NODE"},
-               {"PID", Align::right},
-               {"PROCESS"},
-               {"PHASE"},
-               {"ADDRESS"},
-               {"HTTP"},
-               {"ALIVE", Align::right},
-               {"MEMBERS", Align::right}});
+  terminal::Table table({{"NODE"},
+                         {"PID", terminal::Align::right},
+                         {"PROCESS"},
+                         {"PHASE"},
+                         {"ADDRESS"},
+                         {"HTTP"},
+                         {"ALIVE", terminal::Align::right},
+                         {"MEMBERS", terminal::Align::right}});
   for (const launcher::NodeStatus& status : list.nodes) {
     const bool gone = status.process == launcher::ProcessState::gone;
     const bool running = status.process == launcher::ProcessState::running;
-    const Paint there = running ? Paint::green : Paint::yellow;
-    const Paint paint = gone ? Paint::red : there;
+    const terminal::Paint there = running ? terminal::Paint::green : terminal::Paint::yellow;
+    const terminal::Paint paint = gone ? terminal::Paint::red : there;
     table.add({status.node.name, gone ? "-" : std::to_string(status.node.process.pid),
-               Cell(std::string(to_text(status.process)), paint),
+               terminal::Cell(std::string(to_text(status.process)), paint),
                status.view ? status.view->phase : "-", status.node.bind, status.node.api(),
                status.view ? std::to_string(status.view->alive.size()) : "-",
                status.view ? std::to_string(status.view->members) : "-"});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
   for (const std::string& line : launcher::describe(list.faults)) std::cout << line << '\n';
 }
 
-Json node_json(const launcher::NodeStatus& status) {
+terminal::Json node_json(const launcher::NodeStatus& status) {
   const bool gone = status.process == launcher::ProcessState::gone;
-  Json json{{"node", status.node.name},
-            {"pid", gone ? Json() : Json(status.node.process.pid)},
-            {"process", to_text(status.process)},
-            {"phase", status.view ? Json(status.view->phase) : Json()},
-            {"address", status.node.bind},
-            {"http", status.node.api()},
-            {"network", status.node.network.empty() ? Json() : Json(status.node.network)}};
-  json["alive"] = status.view ? Json(status.view->alive) : Json();
-  json["members"] = status.view ? Json(status.view->members) : Json();
+  terminal::Json json{
+      {"node", status.node.name},
+      {"pid", gone ? terminal::Json() : terminal::Json(status.node.process.pid)},
+      {"process", to_text(status.process)},
+      {"phase", status.view ? terminal::Json(status.view->phase) : terminal::Json()},
+      {"address", status.node.bind},
+      {"http", status.node.api()},
+      {"network",
+       status.node.network.empty() ? terminal::Json() : terminal::Json(status.node.network)}};
+  json["alive"] = status.view ? terminal::Json(status.view->alive) : terminal::Json();
+  json["members"] = status.view ? terminal::Json(status.view->members) : terminal::Json();
   return json;
 }
 
-Outcome<ExitCode> run_status(const ClusterOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_status(const ClusterOptions& options) {
   const auto list = open_cluster(options).status();
   if (!list) return std::unexpected(failure_of(list.error()));
   if (!options.json) {
     print_status(*list);
-    return ExitCode::done;
+    return terminal::ExitCode::done;
   }
-  Json nodes = Json::array();
+  terminal::Json nodes = terminal::Json::array();
   for (const launcher::NodeStatus& node : list->nodes) nodes.push_back(node_json(node));
-  print_json({{"driver", launcher::to_text(list->driver)},
-              {"nodes", nodes},
-              {"faults", launcher::json_of(list->faults)}});
-  return ExitCode::done;
+  terminal::print_json({{"driver", launcher::to_text(list->driver)},
+                        {"nodes", nodes},
+                        {"faults", launcher::json_of(list->faults)}});
+  return terminal::ExitCode::done;
 }
 
-void add_status(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
-  auto& status =
-      add_command(family, "status", "Show each node, its process and the members that it sees");
+void add_status(CLI::App& family, terminal::Invocation& invocation, RemoteOptions& remote) {
+  auto& status = terminal::add_command(family, "status",
+                                       "Show each node, its process and the members that it sees");
   auto& options =
       on_run<ClusterOptions>(status, invocation, [&remote](const ClusterOptions& given) {
         return here_or_there(
@@ -227,17 +232,17 @@ struct KillFlags : ClusterOptions {
   std::string signal = "KILL";
 };
 
-Outcome<ExitCode> run_kill(const KillFlags& flags) {
+terminal::Outcome<terminal::ExitCode> run_kill(const KillFlags& flags) {
   const auto number = launcher::parse_signal(flags.signal);
   if (!number) {
-    return bad_usage("cluster kill", "--signal: '" + flags.signal + "' is not a signal",
-                     "write it as TERM, SIGTERM or 15");
+    return terminal::bad_usage("cluster kill", "--signal: '" + flags.signal + "' is not a signal",
+                               "write it as TERM, SIGTERM or 15");
   }
   return outcome_of(open_cluster(flags).kill(flags.nodes, *number));
 }
 
-void add_kill(CLI::App& family, Invocation& invocation) {
-  auto& kill = add_command(family, "kill", "Send a signal to nodes, by default SIGKILL");
+void add_kill(CLI::App& family, terminal::Invocation& invocation) {
+  auto& kill = terminal::add_command(family, "kill", "Send a signal to nodes, by default SIGKILL");
   auto& options = on_run<KillFlags>(kill, invocation, run_kill);
   add_nodes(kill, options)->required();
   kill.add_option("--signal", options.signal, "The signal, by name or number")
@@ -248,14 +253,14 @@ void add_kill(CLI::App& family, Invocation& invocation) {
 
 }  // namespace
 
-void add_cluster_commands(CLI::App& program, Invocation& invocation) {
-  auto& family =
-      add_command(program, "cluster", "Run a whole cluster on this machine, or on others over ssh");
+void add_cluster_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& family = terminal::add_command(
+      program, "cluster", "Run a whole cluster on this machine, or on others over ssh");
   family.require_subcommand(1);
   const auto remote = std::make_shared<RemoteOptions>();  // kept by the callback below
   add_inventory_flag(family, *remote);
   family.add_option("--driver", remote->driver, "ssh, with --inventory")
-      ->check(one_of({"local", "netns", "ssh"}))
+      ->check(terminal::one_of({"local", "netns", "ssh"}))
       ->type_name("ssh");
   add_up(family, invocation, *remote);
   add_down(family, invocation, *remote);
@@ -282,9 +287,10 @@ void add_cluster_commands(CLI::App& program, Invocation& invocation) {
     constexpr std::array both = {"up", "down", "status", "setup", "upgrade", "exec"};
     const bool is_for_both = std::ranges::find(both, name) != both.end();
     if (is_for_both || (remote->inventory.empty() && remote->driver != "ssh")) return;
-    invocation.action = [name]() -> Outcome<ExitCode> {
-      return bad_usage("cluster " + name, "this cannot be done over ssh",
-                       "with --inventory there are up, down, status, setup, upgrade and exec");
+    invocation.action = [name]() -> terminal::Outcome<terminal::ExitCode> {
+      return terminal::bad_usage(
+          "cluster " + name, "this cannot be done over ssh",
+          "with --inventory there are up, down, status, setup, upgrade and exec");
     };
   });
 }

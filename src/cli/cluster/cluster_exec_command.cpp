@@ -13,7 +13,8 @@ namespace rollcall::cli {
 namespace {
 
 /// Runs the command for one node after the other; with several, each output has a heading.
-Outcome<ExitCode> run_exec(const ClusterOptions& options, const std::vector<std::string>& command) {
+terminal::Outcome<terminal::ExitCode> run_exec(const ClusterOptions& options,
+                                               const std::vector<std::string>& command) {
   const auto nodes = open_cluster(options).nodes(options.nodes);
   if (!nodes) return std::unexpected(failure_of(nodes.error()));
   std::vector<std::string> failed;
@@ -26,29 +27,32 @@ Outcome<ExitCode> run_exec(const ClusterOptions& options, const std::vector<std:
     const auto result =
         launcher::within(node.network, [&] { return launcher::run(command, environment); });
     if (!result) {
-      return refused("cluster exec", result.error());
+      return terminal::refused("cluster exec", result.error());
     }
     if (*result == 0) continue;
     status = *result;
     failed.push_back(node.name + " (exit status " + std::to_string(*result) + ")");
   }
   // The exit status of a single command is the command's own.
-  if (nodes->size() == 1) return static_cast<ExitCode>(status);
-  if (failed.empty()) return ExitCode::done;
-  return std::unexpected(Failure{.what = "cluster exec",
-                                 .why = "the command failed for " + std::to_string(failed.size()) +
-                                        " of " + std::to_string(nodes->size()) + " nodes",
-                                 .details = failed});
+  if (nodes->size() == 1) return static_cast<terminal::ExitCode>(status);
+  if (failed.empty()) return terminal::ExitCode::done;
+  return std::unexpected(terminal::Failure{.what = "cluster exec",
+                                           .why = "the command failed for " +
+                                                  std::to_string(failed.size()) + " of " +
+                                                  std::to_string(nodes->size()) + " nodes",
+                                           .details = failed});
 }
 
 struct ExecFlags : ClusterOptions {
   std::vector<std::string> command;
 };
 
-Outcome<ExitCode> exec_here_or_there(const ExecFlags& flags, const RemoteOptions& remote) {
+terminal::Outcome<terminal::ExitCode> exec_here_or_there(const ExecFlags& flags,
+                                                         const RemoteOptions& remote) {
   if (flags.command.empty()) {
-    return bad_usage("cluster exec", "no command was given",
-                     "put it after '--', as in 'rollcall cluster exec -- rollcall members'");
+    return terminal::bad_usage(
+        "cluster exec", "no command was given",
+        "put it after '--', as in 'rollcall cluster exec -- rollcall members'");
   }
   return here_or_there(
       remote, [&] { return run_exec(flags, flags.command); },
@@ -57,8 +61,9 @@ Outcome<ExitCode> exec_here_or_there(const ExecFlags& flags, const RemoteOptions
 
 }  // namespace
 
-void add_cluster_exec_command(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
-  auto& exec = add_command(family, "exec", "Run a command once for each node");
+void add_cluster_exec_command(CLI::App& family, terminal::Invocation& invocation,
+                              RemoteOptions& remote) {
+  auto& exec = terminal::add_command(family, "exec", "Run a command once for each node");
   auto& options = on_run<ExecFlags>(
       exec, invocation,
       [&remote](const ExecFlags& given) { return exec_here_or_there(given, remote); },

@@ -12,8 +12,9 @@ namespace {
 
 using launcher::Cluster;
 
-void add_partition(CLI::App& family, Invocation& invocation) {
-  auto& partition = add_command(family, "partition", "Partition the network into groups of nodes");
+void add_partition(CLI::App& family, terminal::Invocation& invocation) {
+  auto& partition =
+      terminal::add_command(family, "partition", "Partition the network into groups of nodes");
   auto& options = on_run<ClusterOptions>(partition, invocation, [](const ClusterOptions& given) {
     return outcome_of(open_cluster(given).partition(given.nodes));
   });
@@ -39,8 +40,9 @@ struct CutFlags {
   bool both_ways = false;
 };
 
-void add_cut(CLI::App& family, Invocation& invocation) {
-  auto& cut = add_command(family, "cut", "Drop everything that one node sends to another");
+void add_cut(CLI::App& family, terminal::Invocation& invocation) {
+  auto& cut =
+      terminal::add_command(family, "cut", "Drop everything that one node sends to another");
   auto& flags = on_run<CutFlags>(cut, invocation, [](const CutFlags& given) {
     const auto ways = given.both_ways ? launcher::Ways::both : launcher::Ways::one;
     return outcome_of(open_cluster(given.cluster).cut({given.from}, {given.to}, ways));
@@ -60,7 +62,7 @@ struct LossFlags {
   std::string direction;
 };
 
-Outcome<ExitCode> run_loss(const LossFlags& flags) {
+terminal::Outcome<terminal::ExitCode> run_loss(const LossFlags& flags) {
   const unsigned thousandths = launcher::parse_share(flags.share).value_or(0);
   const auto usual = thousandths == 0 ? launcher::Direction::both : launcher::Direction::in;
   const launcher::LossRequest request{
@@ -73,8 +75,8 @@ std::string check_share(const std::string& text) {
   return launcher::parse_share(text) ? "" : "'" + text + "' is not a share such as 20% or 0.2";
 }
 
-void add_loss(CLI::App& family, Invocation& invocation) {
-  auto& loss = add_command(family, "loss", "Drop packets at random");
+void add_loss(CLI::App& family, terminal::Invocation& invocation) {
+  auto& loss = terminal::add_command(family, "loss", "Drop packets at random");
   auto& flags = on_run<LossFlags>(loss, invocation, run_loss);
   loss.add_option("share", flags.share,
                   "The share of packets to drop, such as 20% or 0.2; 0 ends the loss")
@@ -84,14 +86,14 @@ void add_loss(CLI::App& family, Invocation& invocation) {
   add_nodes(loss, flags.cluster)->description("The nodes affected; default: all");
   loss.add_option("--direction", flags.direction,
                   "Drop packets that the nodes receive (in), send (out), or both")
-      ->check(one_of({"in", "out", "both"}))
+      ->check(terminal::one_of({"in", "out", "both"}))
       ->type_name("in|out|both")
       ->default_str("in");
   add_directory(loss, flags.cluster);
 }
 
-void add_heal(CLI::App& family, Invocation& invocation) {
-  auto& heal = add_command(family, "heal", "End all network faults");
+void add_heal(CLI::App& family, terminal::Invocation& invocation) {
+  auto& heal = terminal::add_command(family, "heal", "End all network faults");
   auto& options = on_run<ClusterOptions>(heal, invocation, [](const ClusterOptions& given) {
     return outcome_of(open_cluster(given).heal());
   });
@@ -100,7 +102,7 @@ void add_heal(CLI::App& family, Invocation& invocation) {
 
 }  // namespace
 
-void add_cluster_network_commands(CLI::App& family, Invocation& invocation) {
+void add_cluster_network_commands(CLI::App& family, terminal::Invocation& invocation) {
   add_partition(family, invocation);
   add_cut(family, invocation);
   add_loss(family, invocation);

@@ -31,7 +31,7 @@ void add_base_ports(CLI::App& command, launcher::Shape& shape, const char* port_
   constexpr std::uint64_t port_max = 65'535;
   const auto add = [&command](const char* flag, auto& port, const char* help) {
     return command.add_option(flag, port, help)
-        ->check(whole_number(1, port_max))
+        ->check(terminal::whole_number(1, port_max))
         ->type_name("PORT");
   };
   add("--base-port", shape.base_port, port_help)->default_str("7420");
@@ -51,22 +51,23 @@ launcher::Cluster open_cluster(const ClusterOptions& options, std::ostream& noti
                             .set_faults = set_agent_faults});
 }
 
-Failure failure_of(const launcher::Problem& problem) {
+terminal::Failure failure_of(const launcher::Problem& problem) {
   const bool usage = problem.kind == launcher::Problem::Kind::usage;
-  return {.code = usage ? ExitCode::usage : ExitCode::refused,
+  return {.code = usage ? terminal::ExitCode::usage : terminal::ExitCode::refused,
           .what = problem.what,
           .why = problem.why,
           .todo = problem.todo,
           .details = problem.details};
 }
 
-Outcome<ExitCode> outcome_of(const launcher::Done& result) {
+terminal::Outcome<terminal::ExitCode> outcome_of(const launcher::Done& result) {
   if (!result) return std::unexpected(failure_of(result.error()));
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_node_command(CLI::App& family, Invocation& invocation, const NodeCommand& command) {
-  auto& added = add_command(family, command.name, command.summary);
+void add_node_command(CLI::App& family, terminal::Invocation& invocation,
+                      const NodeCommand& command) {
+  auto& added = terminal::add_command(family, command.name, command.summary);
   auto& options = on_run<ClusterOptions>(added, invocation,
                                          [action = command.action](const ClusterOptions& given) {
                                            launcher::Cluster cluster = open_cluster(given);

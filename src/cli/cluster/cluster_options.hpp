@@ -35,8 +35,8 @@ void add_base_ports(CLI::App& command, launcher::Shape& shape, const char* port_
 /// What it does is told on `notices`.
 launcher::Cluster open_cluster(const ClusterOptions& options, std::ostream& notices = std::cout);
 
-Failure failure_of(const launcher::Problem& problem);
-Outcome<ExitCode> outcome_of(const launcher::Done& result);
+terminal::Failure failure_of(const launcher::Problem& problem);
+terminal::Outcome<terminal::ExitCode> outcome_of(const launcher::Done& result);
 
 /// A command that does one thing to some nodes.
 struct NodeCommand {
@@ -44,21 +44,24 @@ struct NodeCommand {
   std::string summary;
   std::function<launcher::Done(launcher::Cluster&, const launcher::Names&)> action;
 };
-void add_node_command(CLI::App& family, Invocation& invocation, const NodeCommand& command);
+void add_node_command(CLI::App& family, terminal::Invocation& invocation,
+                      const NodeCommand& command);
 
 /// Does one thing on this machine, or another on those of an inventory.
 template <class Here, class There>
-Outcome<ExitCode> here_or_there(const RemoteOptions& remote, const Here& here, const There& there) {
+terminal::Outcome<terminal::ExitCode> here_or_there(const RemoteOptions& remote, const Here& here,
+                                                    const There& there) {
   const auto is_there = is_remote(remote);
   if (!is_there) return std::unexpected(is_there.error());
   return *is_there ? there() : here();
 }
 
 /// exec.
-void add_cluster_exec_command(CLI::App& family, Invocation& invocation, RemoteOptions& remote);
+void add_cluster_exec_command(CLI::App& family, terminal::Invocation& invocation,
+                              RemoteOptions& remote);
 /// partition, cut, loss, link-down, link-up and heal.
-void add_cluster_network_commands(CLI::App& family, Invocation& invocation);
+void add_cluster_network_commands(CLI::App& family, terminal::Invocation& invocation);
 /// run-scenario.
-void add_cluster_scenario_command(CLI::App& family, Invocation& invocation);
+void add_cluster_scenario_command(CLI::App& family, terminal::Invocation& invocation);
 
 }  // namespace rollcall::cli

@@ -37,7 +37,7 @@ std::expected<void, launcher::FaultRefusal> set_agent_faults(const std::string& 
       ask(agent_of_environment(http), "cluster", operation, {.body = {document}, .timeout = 2s});
   if (done) return {};
   return std::unexpected(launcher::FaultRefusal{
-      .why = done.error().why, .has_answered = done.error().code != ExitCode::no_agent});
+      .why = done.error().why, .has_answered = done.error().code != terminal::ExitCode::no_agent});
 }
 
 }  // namespace rollcall::cli

@@ -218,8 +218,9 @@ class ScenarioRun {
 
 }  // namespace
 
-Outcome<ExitCode> run_steps(launcher::Cluster& cluster, const ClusterScenario& scenario,
-                            const launcher::Shape& shape) {
+terminal::Outcome<terminal::ExitCode> run_steps(launcher::Cluster& cluster,
+                                                const ClusterScenario& scenario,
+                                                const launcher::Shape& shape) {
   ScenarioRun run(cluster, scenario, shape);
   const Clock::time_point begin = Clock::now();
   for (const ScenarioStep& step : scenario.steps) {
@@ -227,13 +228,13 @@ Outcome<ExitCode> run_steps(launcher::Cluster& cluster, const ClusterScenario& s
     const std::string complaint =
         std::visit([&run](const auto& action) { return run.perform(action); }, step.action);
     if (!complaint.empty()) {
-      return refused(scenario.name,
-                     fmt::format("line {}: {}: {}", step.place.line, what, complaint));
+      return terminal::refused(scenario.name,
+                               fmt::format("line {}: {}: {}", step.place.line, what, complaint));
     }
     const auto tenths = (Clock::now() - begin) / 100ms;
     std::cout << fmt::format("{}.{} s  {}\n", tenths / 10, tenths % 10, what) << std::flush;
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 }  // namespace rollcall::cli

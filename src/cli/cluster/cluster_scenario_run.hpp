@@ -13,7 +13,8 @@ namespace rollcall::cli {
 ///
 /// Errors: which step, at which line, and what was seen instead. The cluster is left as it is then.
 /// Threads: one; waits.
-Outcome<ExitCode> run_steps(launcher::Cluster& cluster, const ClusterScenario& scenario,
-                            const launcher::Shape& shape);
+terminal::Outcome<terminal::ExitCode> run_steps(launcher::Cluster& cluster,
+                                                const ClusterScenario& scenario,
+                                                const launcher::Shape& shape);
 
 }  // namespace rollcall::cli

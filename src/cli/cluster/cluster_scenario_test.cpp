@@ -92,7 +92,7 @@ TEST(ClusterScenarioTest, TheFilesThatAreInstalledCanBeRead) {
 }
 
 TEST(ClusterScenarioTest, TheCommandNamesFileLineAndKey) {
-  const Result result = run({"cluster", "run-scenario", "/dev/null/none.yaml"});
+  const terminal::Result result = run({"cluster", "run-scenario", "/dev/null/none.yaml"});
 
   EXPECT_EQ(result.status, 2);
   EXPECT_THAT(result.err, HasSubstr("/dev/null/none.yaml"));

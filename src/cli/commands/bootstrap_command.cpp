@@ -30,12 +30,12 @@ void await_agent_start(const AgentOptions& agent) {
   const auto deadline = std::chrono::steady_clock::now() + start_time;
   while (std::chrono::steady_clock::now() < deadline) {
     const auto health = ask(agent, "bootstrap", api::get_health);
-    if (health || health.error().code != ExitCode::no_agent) return;
+    if (health || health.error().code != terminal::ExitCode::no_agent) return;
     std::this_thread::sleep_for(retry_pause_min);
   }
 }
 
-Outcome<ExitCode> run_bootstrap(const BootstrapOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_bootstrap(const BootstrapOptions& options) {
   await_agent_start(options.agent);
   const auto request = client::agreed_request({}, parse_duration(options.timeout).value());
   const auto answer = ask(options.agent, "bootstrap", api::bootstrap_cluster, request);
@@ -47,12 +47,12 @@ Outcome<ExitCode> run_bootstrap(const BootstrapOptions& options) {
 
 }  // namespace
 
-void add_bootstrap_command(CLI::App& program, Invocation& invocation) {
-  auto& bootstrap =
-      add_command(program, "bootstrap",
-                  "Found a new cluster: create the Raft log for the agents that wait for one");
+void add_bootstrap_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& bootstrap = terminal::add_command(
+      program, "bootstrap",
+      "Found a new cluster: create the Raft log for the agents that wait for one");
   auto& options = on_run<BootstrapOptions>(bootstrap, invocation, run_bootstrap);
-  add_duration(bootstrap, "--timeout", options.timeout, "How long to try, at most 1m")
+  terminal::add_duration(bootstrap, "--timeout", options.timeout, "How long to try, at most 1m")
       ->check(check_founding_time)
       ->capture_default_str();
   add_agent_flags(bootstrap, options.agent);

@@ -41,14 +41,14 @@ struct GetOptions {
   std::string key;
 };
 
-Outcome<ExitCode> run_get(const GetOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_get(const GetOptions& options) {
   const auto answer = ask(options.agent, "config get", api::get_config);
   if (!answer || options.key.empty()) return present_properties(options.agent, answer);
   const auto values = api::answer_or_default<KeyValues>(answer->body);
   const auto* const found = find_setting(values, options.key);
   if (found == nullptr) {
-    return refused("config get", "the agent has no key '" + options.key + "'",
-                   "'rollcall config get' lists all");
+    return terminal::refused("config get", "the agent has no key '" + options.key + "'",
+                             "'rollcall config get' lists all");
   }
   const std::string& json = found->second.text;
   if (options.agent.json) {
@@ -56,12 +56,12 @@ Outcome<ExitCode> run_get(const GetOptions& options) {
   } else {
     std::cout << (json.starts_with('"') ? api::answer_or_default<std::string>(json) : json) << '\n';
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_get(CLI::App& family, Invocation& invocation) {
-  auto& get =
-      add_command(family, "get", "Show the settings that an agent uses, all of them or one");
+void add_get(CLI::App& family, terminal::Invocation& invocation) {
+  auto& get = terminal::add_command(family, "get",
+                                    "Show the settings that an agent uses, all of them or one");
   auto& options = on_run<GetOptions>(get, invocation, run_get);
   get.add_option("key", options.key, "Show only this key")->type_name("KEY");
   add_agent_flags(get, options.agent);
@@ -75,7 +75,7 @@ struct SetOptions {
 };
 
 std::string check_assignment(const std::string& text) {
-  const std::string problem = check_pair(text);
+  const std::string problem = terminal::check_pair(text);
   return problem.empty() ? "" : problem + ", such as drop-rate=0.05";
 }
 
@@ -89,13 +89,14 @@ void print_set(const api::ChangedSettings& answer, const api::Entries<std::strin
   std::cout << version_text(answer.stamp) << '\n';
 }
 
-Outcome<ExitCode> run_set(const SetOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_set(const SetOptions& options) {
   api::Entries<std::string> body;
   for (const std::string& assignment : options.assignments) {
     const std::size_t equals = assignment.find('=');
     const std::string key = assignment.substr(0, equals);
     if (std::ranges::any_of(body, [&key](const auto& one) { return one.first == key; })) {
-      return bad_usage("config set", "'" + key + "' is given twice", "give each key once");
+      return terminal::bad_usage("config set", "'" + key + "' is given twice",
+                                 "give each key once");
     }
     body.emplace_back(key, assignment.substr(equals + 1));
   }
@@ -105,8 +106,8 @@ Outcome<ExitCode> run_set(const SetOptions& options) {
   return present(agent, answer, [&body](const auto& changed) { print_set(changed, body); });
 }
 
-void add_set(CLI::App& family, Invocation& invocation) {
-  auto& set = add_command(family, "set", "Change settings of the running cluster");
+void add_set(CLI::App& family, terminal::Invocation& invocation) {
+  auto& set = terminal::add_command(family, "set", "Change settings of the running cluster");
   auto& options = on_run<SetOptions>(set, invocation, run_set);
   set.add_option("assignments", options.assignments,
                  "Settings of the cluster with their new values")
@@ -118,7 +119,7 @@ void add_set(CLI::App& family, Invocation& invocation) {
 
 // --- check and dump ------------------------------------------------------------------------------
 
-Outcome<ExitCode> run_check(const std::string& file) {
+terminal::Outcome<terminal::ExitCode> run_check(const std::string& file) {
   auto config = agent::load_config_file(file);
   if (!config) return std::unexpected(failure_of(config.error(), "config check"));
   if (config->settings.key_file.empty()) {
@@ -127,41 +128,43 @@ Outcome<ExitCode> run_check(const std::string& file) {
   agent::choose_default_bind(*config);
   const auto problems = agent::problems_at_start(*config);
   if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
-  for (const std::string& warning : config->warnings) remark("config check", warning);
+  for (const std::string& warning : config->warnings) terminal::remark("config check", warning);
   if (agent::risks_second_log(*config)) {
     const std::string key =
         config->settings.agreement.is_introducer ? "is-introducer" : "bootstrap-expect";
-    remark("config check",
-           to_text(config->origin_of(key)) + ": " + key +
-               ": remove it once the cluster runs, or use 'rollcall bootstrap' instead; with it, "
-               "members that start with empty disks can create a second Raft log");
+    terminal::remark(
+        "config check",
+        to_text(config->origin_of(key)) + ": " + key +
+            ": remove it once the cluster runs, or use 'rollcall bootstrap' instead; with it, "
+            "members that start with empty disks can create a second Raft log");
   }
   std::cout << file << " is valid\n";
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_check(CLI::App& family, Invocation& invocation) {
-  auto& check = add_command(family, "check", "Check a configuration file");
+void add_check(CLI::App& family, terminal::Invocation& invocation) {
+  auto& check = terminal::add_command(family, "check", "Check a configuration file");
   auto& file = on_run<std::string>(check, invocation, run_check);
   check.add_option("file", file, "The file, YAML or JSON")->required()->type_name("FILE");
 }
 
-Outcome<ExitCode> run_dump(const std::vector<std::string>& arguments, bool as_json) {
+terminal::Outcome<terminal::ExitCode> run_dump(const std::vector<std::string>& arguments,
+                                               bool as_json) {
   const auto config = agent::load_config(agent::parse_flags(arguments),
                                          agent::process_environment(), agent::own_variables());
   if (!config) return std::unexpected(failure_of(config.error(), "config dump"));
-  for (const std::string& warning : config->warnings) remark("config dump", warning);
+  for (const std::string& warning : config->warnings) terminal::remark("config dump", warning);
   if (as_json) {
-    print_json(agent::config_json(*config));
+    terminal::print_json(agent::config_json(*config));
   } else {
     std::cout << agent::dump_yaml(*config);
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_dump(CLI::App& family, Invocation& invocation) {
-  auto& dump = add_command(family, "dump",
-                           "Show the configuration that an agent would have with these flags");
+void add_dump(CLI::App& family, terminal::Invocation& invocation) {
+  auto& dump = terminal::add_command(
+      family, "dump", "Show the configuration that an agent would have with these flags");
   auto& as_json = on_run<bool>(
       dump, invocation, [&dump](bool is_json) { return run_dump(dump.remaining(), is_json); });
   dump.add_flag("--json", as_json, "Print as JSON");
@@ -174,32 +177,35 @@ void add_dump(CLI::App& family, Invocation& invocation) {
 
 // --- convert -------------------------------------------------------------------------------------
 
-Outcome<ExitCode> run_convert(const std::string& file) {
+terminal::Outcome<terminal::ExitCode> run_convert(const std::string& file) {
   constexpr std::size_t hcl_bytes_max = std::size_t{1} << 20U;
   const auto text = documents::read_text(file, hcl_bytes_max);
-  if (!text) return bad_usage("config convert", file + " " + text.error());
+  if (!text) return terminal::bad_usage("config convert", file + " " + text.error());
   const auto json = agent::parse_hcl(*text);
-  if (!json) return bad_usage("config convert", file + " is not valid HCL: " + json.error());
+  if (!json)
+    return terminal::bad_usage("config convert", file + " is not valid HCL: " + json.error());
   const std::string converted = escape_unicode_controls(json->dump(2)) + '\n';
   std::cout << converted << std::flush;
   const auto problems = agent::problems_of_service_file("output", converted);
-  if (problems.empty()) return ExitCode::done;
-  Failure failure{.what = "config convert",
-                  .why = "an agent would refuse this JSON; correct it before you use it"};
+  if (problems.empty()) return terminal::ExitCode::done;
+  terminal::Failure failure{.what = "config convert",
+                            .why = "an agent would refuse this JSON; correct it before you use it"};
   for (const agent::ConfigProblem& problem : problems) failure.details.push_back(to_text(problem));
   return std::unexpected(std::move(failure));
 }
 
-void add_convert(CLI::App& family, Invocation& invocation) {
-  auto& convert = add_command(family, "convert", "Print a service file in Consul's HCL as JSON");
+void add_convert(CLI::App& family, terminal::Invocation& invocation) {
+  auto& convert =
+      terminal::add_command(family, "convert", "Print a service file in Consul's HCL as JSON");
   auto& file = on_run<std::string>(convert, invocation, run_convert);
   convert.add_option("file", file, "The file in HCL")->required()->type_name("FILE");
 }
 
 }  // namespace
 
-void add_config_commands(CLI::App& program, Invocation& invocation) {
-  auto& family = add_command(program, "config", "Get, set, check, dump or convert a configuration");
+void add_config_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& family =
+      terminal::add_command(program, "config", "Get, set, check, dump or convert a configuration");
   family.require_subcommand(1);
   add_get(family, invocation);
   add_set(family, invocation);

@@ -58,13 +58,14 @@ void add_read_flags(CLI::App& command, ReadOptions& options) {
                 "Show this agent's copy even if it has not caught up; it may be far out of date")
       ->excludes("--linearizable");
   command.add_option("--limit", options.limit, "List only the first N")
-      ->check(whole_number(1, std::numeric_limits<std::uint32_t>::max()))
+      ->check(terminal::whole_number(1, std::numeric_limits<std::uint32_t>::max()))
       ->type_name("N");
   add_agent_flags(command, options.agent);
 }
 
 void remark_on_limit(const std::string& what, std::uint64_t shown, std::uint64_t total) {
-  if (shown < total) remark(what, fmt::format("the first {} of {} are shown", shown, total));
+  if (shown < total)
+    terminal::remark(what, fmt::format("the first {} of {} are shown", shown, total));
 }
 
 void print_groups(const api::Groups& answer, const ReadOptions& options) {
@@ -76,17 +77,17 @@ void print_groups(const api::Groups& answer, const ReadOptions& options) {
         rows, [](const auto& one) { return one.group == "rollcall-restart" && one.members == 0; });
     note = hide_leftovers(rows, "empty groups", [](const auto& one) { return one.members == 0; });
   }
-  std::cout << groups_text(rows, std::chrono::system_clock::now(), stdout_colours());
+  std::cout << groups_text(rows, std::chrono::system_clock::now(), terminal::stdout_colours());
   remark_on_limit("groups", answer.count, answer.total);
   if (answer.unknown_leases > 0) {
-    remark("groups", "not listed: " + counted(answer.unknown_leases, "lease") +
-                         " whose agent is not known, as after an upgrade");
+    terminal::remark("groups", "not listed: " + counted(answer.unknown_leases, "lease") +
+                                   " whose agent is not known, as after an upgrade");
   }
-  if (!note.empty()) remark("groups", note);
+  if (!note.empty()) terminal::remark("groups", note);
   tell_staleness(answer.freshness, "groups");
 }
 
-Outcome<ExitCode> run_groups(const ReadOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_groups(const ReadOptions& options) {
   const auto answer = ask(options.agent, "groups", api::list_groups, {.query = options.query()});
   // An empty list must not make a mistyped host look free.
   if (answer && answer->total == 0 && !options.held_at.empty()) {
@@ -97,19 +98,20 @@ Outcome<ExitCode> run_groups(const ReadOptions& options) {
                  [&options](const api::Groups& list) { print_groups(list, options); });
 }
 
-Outcome<ExitCode> run_group_members(const ReadOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_members(const ReadOptions& options) {
   const auto answer = ask(options.agent, "group members", api::get_group,
                           {.path = {options.group}, .query = options.query()});
   return present(options.agent, answer, [&options](const api::Group& group) {
     std::cout << group_members_text(group, options.shown_meta, std::chrono::system_clock::now(),
-                                    stdout_colours());
+                                    terminal::stdout_colours());
     remark_on_limit("group members", group.members.size(), group.count);
     tell_staleness(group.freshness, "group members");
   });
 }
 
-void add_members(CLI::App& family, Invocation& invocation) {
-  auto& members = add_command(family, "members", "List the members of a group, the leader first");
+void add_members(CLI::App& family, terminal::Invocation& invocation) {
+  auto& members =
+      terminal::add_command(family, "members", "List the members of a group, the leader first");
   auto& options = on_run<ReadOptions>(members, invocation, run_group_members);
   add_group_word(members, options.group);
   options.shown_meta.add_flags(members, "meta");
@@ -122,8 +124,8 @@ struct WatchOptions {
   std::optional<std::uint64_t> since;
 };
 
-void add_watch(CLI::App& family, Invocation& invocation) {
-  auto& watch = add_command(family, "watch", "Follow the views of a group");
+void add_watch(CLI::App& family, terminal::Invocation& invocation) {
+  auto& watch = terminal::add_command(family, "watch", "Follow the views of a group");
   auto& options = on_run<WatchOptions>(watch, invocation, [](const WatchOptions& given) {
     const auto target = client::target_of(api::watch_group.pattern, {&given.group, 1});
     return follow_views(given.agent, "group watch", target, given.since);
@@ -131,7 +133,7 @@ void add_watch(CLI::App& family, Invocation& invocation) {
   add_group_word(watch, options.group);
   watch
       .add_option("--since", options.since, "Start after this view instead of with the current one")
-      ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
+      ->check(terminal::whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("VIEW");
   add_agent_flags(watch, options.agent);
 }
@@ -149,8 +151,10 @@ bool is_still_a_worker(const MemberOptions& options, const std::string& what) {
 }
 
 /// `done` is what to say between the id and the group.
-Outcome<ExitCode> take_out(const MemberOptions& options, const std::string& what,
-                           const client::Parameters& query, std::string_view done) {
+terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
+                                               const std::string& what,
+                                               const client::Parameters& query,
+                                               std::string_view done) {
   const auto answer = ask(options.agent, what, api::leave_group,
                           {.path = {options.group, options.id}, .query = query});
   if (answer && is_still_a_worker(options, what)) {
@@ -158,37 +162,39 @@ Outcome<ExitCode> take_out(const MemberOptions& options, const std::string& what
         "{} is condemned: it stays in {}, with the shards that it does not release, until its "
         "lease ends",
         options.id, options.group);
-    if (options.agent.json) remark(what, text);
+    if (options.agent.json) terminal::remark(what, text);
     return present_line(options.agent, answer, text);
   }
   if (answer && !query.empty() && options.group != "cluster") {
-    remark(what, "this does not wait: if " + options.id +
-                     " still runs, it works beside its successor until it notices; 'rollcall "
-                     "group drain' is the safe way");
+    terminal::remark(what,
+                     "this does not wait: if " + options.id +
+                         " still runs, it works beside its successor until it notices; 'rollcall "
+                         "group drain' is the safe way");
   }
   return present(options.agent, answer, [&](const api::GroupChange& change) {
     std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, options.group, change.view);
   });
 }
 
-Outcome<ExitCode> run_group_leave(const MemberOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_leave(const MemberOptions& options) {
   return take_out(options, "group leave", {}, "has left");
 }
 
-Outcome<ExitCode> run_group_remove(const MemberOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_remove(const MemberOptions& options) {
   return take_out(options, "group remove", {{"cause", "removed"}}, "was removed from");
 }
 
-Outcome<ExitCode> run_group_heartbeat(const MemberOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_heartbeat(const MemberOptions& options) {
   const auto answer = ask(options.agent, "group heartbeat", api::renew_lease,
                           {.path = {options.group, options.id}});
   return present_line(options.agent, answer,
                       options.id + " has renewed its lease in " + options.group);
 }
 
-void add_member_command(CLI::App& family, Invocation& invocation, const char* name,
-                        const char* summary, Outcome<ExitCode> (*run)(const MemberOptions&)) {
-  auto& app = add_command(family, name, summary);
+void add_member_command(CLI::App& family, terminal::Invocation& invocation, const char* name,
+                        const char* summary,
+                        terminal::Outcome<terminal::ExitCode> (*run)(const MemberOptions&)) {
+  auto& app = terminal::add_command(family, name, summary);
   auto& options = on_run<MemberOptions>(app, invocation, run);
   add_group_word(app, options.group);
   add_id_word(app, options.id);
@@ -197,8 +203,9 @@ void add_member_command(CLI::App& family, Invocation& invocation, const char* na
 
 }  // namespace
 
-void add_group_commands(CLI::App& program, Invocation& invocation) {
-  auto& groups = add_command(program, "groups", "List the groups and locks, with their holders");
+void add_group_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& groups =
+      terminal::add_command(program, "groups", "List the groups and locks, with their holders");
   auto& options = on_run<ReadOptions>(groups, invocation, run_groups);
   groups.add_flag("--all", options.all, "List empty groups, however many there are");
   groups.add_option("--prefix", options.prefix, "Only the names that begin with this")
@@ -206,13 +213,14 @@ void add_group_commands(CLI::App& program, Invocation& invocation) {
   groups
       .add_option("--agent", options.held_at,
                   "Only the groups with a member that took its lease through this agent")
-      ->check(check_name)
+      ->check(terminal::check_name)
       ->type_name("NAME");
   groups.add_flag("--problems-first", options.has_problems_first,
                   "Begin with unowned and stuck shards, drains, and groups with waiters");
   add_read_flags(groups, options);
 
-  auto& family = add_command(program, "group", "Join, leave, follow and lead named groups");
+  auto& family =
+      terminal::add_command(program, "group", "Join, leave, follow and lead named groups");
   family.require_subcommand(1);
   add_group_join_command(family, invocation);
   add_group_lead_command(family, invocation);

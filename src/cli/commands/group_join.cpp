@@ -32,7 +32,7 @@ bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place, std::st
                            client::renewal_request({place.group, place.id},
                                                    LeaseTerms{place.spec.ttl}.request_timeout()));
   if (renewed || renewed.error().agent_code != "unknown-member") return renewed.has_value();
-  if (last_error.empty()) remark(place.what, "it was removed; joining again");
+  if (last_error.empty()) terminal::remark(place.what, "it was removed; joining again");
   const auto joined = take_place(agent, place);
   const std::string error = joined ? "" : to_text(joined.error());
   if (std::exchange(last_error, error) != error) std::cerr << error;
@@ -40,8 +40,8 @@ bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place, std::st
 }
 
 /// Stays until a signal ends it. This is no election: it shares an id that is in use.
-Outcome<ExitCode> keep(const AgentOptions& agent, const GroupPlace& place,
-                       const SignalQueue& signals) {
+terminal::Outcome<terminal::ExitCode> keep(const AgentOptions& agent, const GroupPlace& place,
+                                           const SignalQueue& signals) {
   const LeaseTerms terms{place.spec.ttl};
   bool is_held = true;
   std::string last_error;
@@ -50,14 +50,14 @@ Outcome<ExitCode> keep(const AgentOptions& agent, const GroupPlace& place,
   }
   const auto left = give_up_place(agent, place, 0, ReleaseCause::left);
   if (!left && left.error().agent_code != "unknown-member") return std::unexpected(left.error());
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 struct GroupJoinOptions : ClientOptions {
   bool keeps = false;
 };
 
-Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_join(GroupJoinOptions& options) {
   if (options.keeps && options.ttl.empty()) options.ttl = ttl_default;
   auto place = place_of(options, "group join");
   if (!place) return std::unexpected(place.error());
@@ -65,7 +65,7 @@ Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
     const auto answer = take_place(options.agent, *place);
     if (!answer) return std::unexpected(answer.error());
     print_joined(*answer, options.agent);
-    return ExitCode::done;
+    return terminal::ExitCode::done;
   }
   const SignalQueue signals({SIGTERM, SIGINT, SIGHUP});
   const auto answer = take_place(options.agent, *place);
@@ -78,8 +78,9 @@ Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
 
 }  // namespace
 
-void add_group_join_command(CLI::App& family, Invocation& invocation) {
-  auto& join = add_command(family, "join", "Add a client to a group, or update its details");
+void add_group_join_command(CLI::App& family, terminal::Invocation& invocation) {
+  auto& join =
+      terminal::add_command(family, "join", "Add a client to a group, or update its details");
   auto& options = on_run<GroupJoinOptions>(join, invocation, run_group_join);
   add_client_flags(join, options);
   join.add_flag("--keep", options.keeps,

@@ -23,7 +23,7 @@ std::string check_check(const std::string& text) {
 std::expected<GroupCheck, FieldProblem> check_of(const ClientOptions& options) {
   auto word = api::from_json<GroupCheck>(options.checks.front(), api::Source::request);
   if (!word) return word;
-  Json json = Json::parse(api::to_json(*word));
+  terminal::Json json = terminal::Json::parse(api::to_json(*word));
   for (const auto& [name, value] : options.check_fields) {
     if (!value.empty()) json[name] = value;
   }
@@ -46,7 +46,7 @@ void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field&
     command
         .add_option("--check-header", options.check_headers,
                     "A header that a check by HTTP sends; repeatable")
-        ->check(check_pair)
+        ->check(terminal::check_pair)
         ->allow_extra_args(false)
         ->type_name("NAME=VALUE");
     return;
@@ -54,9 +54,9 @@ void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field&
   auto* const flag =
       command.add_option("--check-" + name, options.check_fields[name], std::string(field.help));
   if constexpr (std::same_as<Value, Duration>) {
-    flag->check(check_duration)->type_name("DURATION");
+    flag->check(terminal::check_duration)->type_name("DURATION");
   } else if constexpr (std::unsigned_integral<Value>) {
-    flag->check(whole_number(field.min, field.max))->type_name("NUMBER");
+    flag->check(terminal::whole_number(field.min, field.max))->type_name("NUMBER");
   }
 }
 
@@ -65,20 +65,20 @@ void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field&
 void add_group_word(CLI::App& command, std::string& group) {
   command.add_option("group", group, "The group's name")
       ->required()
-      ->check(check_group_name)
+      ->check(terminal::check_group_name)
       ->type_name("GROUP");
 }
 
 void add_id_word(CLI::App& command, std::string& id) {
   command.add_option("id", id, "The client's id in it")
       ->required()
-      ->check(check_name)
+      ->check(terminal::check_name)
       ->type_name("ID");
 }
 
 void add_check_flags(CLI::App& command, ClientOptions& options, CheckOf checked, const char* help) {
   command.add_option("--meta", options.meta, "A detail that others see with the id; repeatable")
-      ->check(check_pair)
+      ->check(terminal::check_pair)
       ->allow_extra_args(false)
       ->type_name("K=V");
   command.add_option("--check", options.checks, help)
@@ -97,20 +97,21 @@ void add_client_flags(CLI::App& command, ClientOptions& options) {
   add_id_word(command, options.id);
   command.add_option("--address", options.address, "Where others reach the client")
       ->type_name("ADDRESS");
-  add_duration(command, "--ttl", options.ttl,
-               "The client is removed when it sends no heartbeat for this long");
+  terminal::add_duration(command, "--ttl", options.ttl,
+                         "The client is removed when it sends no heartbeat for this long");
   add_check_flags(
       command, options, CheckOf::client,
       "Have a member of the cluster check that the client answers; it is removed if it does not");
   add_agent_flags(command, options.agent);
 }
 
-Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::string& what) {
+terminal::Outcome<GroupMemberSpec> details_of(const ClientOptions& options,
+                                              const std::string& what) {
   const bool has_details = std::ranges::any_of(options.check_fields,
                                                [](const auto& one) { return !one.second.empty(); });
   if (options.checks.empty() && (has_details || !options.check_headers.empty())) {
-    return bad_usage(what, "--check-… is given without --check",
-                     "say what to check with --check tcp://HOST:PORT");
+    return terminal::bad_usage(what, "--check-… is given without --check",
+                               "say what to check with --check tcp://HOST:PORT");
   }
   GroupMemberSpec spec{.address = options.address,
                        .ttl = parse_duration(options.ttl).value_or(Duration{0})};
@@ -118,21 +119,24 @@ Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::str
     const std::size_t equals = pair.find('=');
     const std::string key = pair.substr(0, equals);
     if (!spec.meta.emplace(key, pair.substr(equals + 1)).second) {
-      return bad_usage(what, "--meta: '" + key + "' is given twice", "give each key once");
+      return terminal::bad_usage(what, "--meta: '" + key + "' is given twice",
+                                 "give each key once");
     }
   }
   if (options.checks.empty()) return spec;
   const auto check = check_of(options);
   if (!check) {
-    return bad_usage(what, "--check-" + check.error().field + ": " + check.error().message);
+    return terminal::bad_usage(what,
+                               "--check-" + check.error().field + ": " + check.error().message);
   }
   spec.check = *check;
   return spec;
 }
 
-Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what) {
+terminal::Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what) {
   if (options.checks.size() > 1) {
-    return bad_usage(what, "--check is given more than once", "a client of a group has one check");
+    return terminal::bad_usage(what, "--check is given more than once",
+                               "a client of a group has one check");
   }
   const auto body = details_of(options, what);
   if (!body) return std::unexpected(body.error());

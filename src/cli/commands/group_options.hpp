@@ -39,16 +39,18 @@ void add_check_flags(CLI::App& command, ClientOptions& options, CheckOf checked,
 /// The address, ttl, meta and first check that the flags give.
 ///
 /// Errors: usage.
-Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::string& what);
+terminal::Outcome<GroupMemberSpec> details_of(const ClientOptions& options,
+                                              const std::string& what);
 
 /// The place that the flags ask for; `what` is the command.
 ///
 /// Errors: usage.
-Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what);
+terminal::Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what);
 
-void add_group_join_command(CLI::App& family, Invocation& invocation);    // group_join.cpp
-void add_group_shard_commands(CLI::App& family, Invocation& invocation);  // group_shards.cpp
+void add_group_join_command(CLI::App& family, terminal::Invocation& invocation);  // group_join.cpp
+void add_group_shard_commands(CLI::App& family,
+                              terminal::Invocation& invocation);  // group_shards.cpp
 void add_group_lead_command(CLI::App& family,
-                            Invocation& invocation);  // group_lead_command.cpp
+                            terminal::Invocation& invocation);  // group_lead_command.cpp
 
 }  // namespace rollcall::cli

@@ -36,16 +36,17 @@ struct ShardCommandOptions {
 
 /// Like ask(), but explains the answer of an agent that lacks the operation.
 template <class T, class Body>
-Outcome<client::AnswerOf<T>> ask_about_shards(const AgentOptions& agent, const std::string& what,
-                                              const api::Operation<T, Body>& operation,
-                                              const client::Request<Body>& request = {}) {
+terminal::Outcome<client::AnswerOf<T>> ask_about_shards(const AgentOptions& agent,
+                                                        const std::string& what,
+                                                        const api::Operation<T, Body>& operation,
+                                                        const client::Request<Body>& request = {}) {
   auto answer = ask(agent, what, operation, request);
   if (answer || answer.error().agent_code != "unknown-path") return answer;
-  return refused(what, "this agent's version has no shards", "upgrade all members");
+  return terminal::refused(what, "this agent's version has no shards", "upgrade all members");
 }
 
-Outcome<client::Answer<ShardMap>> read_shard_map(const ShardCommandOptions& options,
-                                                 const std::string& what) {
+terminal::Outcome<client::Answer<ShardMap>> read_shard_map(const ShardCommandOptions& options,
+                                                           const std::string& what) {
   client::Parameters query;
   if (options.linearizable) query.emplace_back("consistency", "linearizable");
   auto map = ask_about_shards(options.agent, what, api::get_shards,
@@ -56,25 +57,25 @@ Outcome<client::Answer<ShardMap>> read_shard_map(const ShardCommandOptions& opti
   return map;
 }
 
-Outcome<ExitCode> run_group_shards(const ShardCommandOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_shards(const ShardCommandOptions& options) {
   const std::string what = "group shards";
   if (options.group.empty()) {
     return present(options.agent, ask_about_shards(options.agent, what, api::list_shards),
                    [](const auto& list) {
-                     std::cout << shard_groups_text(list, stdout_colours());
+                     std::cout << shard_groups_text(list, terminal::stdout_colours());
                      tell_staleness(list.freshness, "group shards");
                    });
   }
   return present(options.agent, read_shard_map(options, what), [&options](const ShardMap& map) {
-    std::cout << (options.lists_each ? shards_text(map, map.shards, stdout_colours())
-                                     : workers_text(map, stdout_colours()));
+    std::cout << (options.lists_each ? shards_text(map, map.shards, terminal::stdout_colours())
+                                     : workers_text(map, terminal::stdout_colours()));
   });
 }
 
-Outcome<ExitCode> run_group_owner(ShardCommandOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_owner(ShardCommandOptions& options) {
   const std::string what = "group owner";
   if (options.rest.size() + (options.key ? 1 : 0) + (options.shard ? 1 : 0) != 1) {
-    return bad_usage(what, "it needs either a key or --shard");
+    return terminal::bad_usage(what, "it needs either a key or --shard");
   }
   if (!options.rest.empty()) options.key = options.rest.front();
   const auto map = read_shard_map(options, what);
@@ -83,36 +84,38 @@ Outcome<ExitCode> run_group_owner(ShardCommandOptions& options) {
   const std::uint32_t number =
       options.key && count > 0 ? shard_of(*options.key, count) : options.shard.value_or(0);
   if (number >= count) {
-    return bad_usage(what, fmt::format("--shard: found {}, but {} has {}, numbered from 0", number,
-                                       options.group, counted(count, "shard")));
+    return terminal::bad_usage(
+        what, fmt::format("--shard: found {}, but {} has {}, numbered from 0", number,
+                          options.group, counted(count, "shard")));
   }
   const ShardMap::Shard& shard = map->shards[number];
   const ShardMap::Worker* const owner = find_worker(*map, shard.owner);
   if (owner == nullptr) {
-    return refused(what, fmt::format("shard {} of {} has no owner", number, options.group),
-                   "start or resume a worker");
+    return terminal::refused(what,
+                             fmt::format("shard {} of {} has no owner", number, options.group),
+                             "start or resume a worker");
   }
   if (options.agent.json) {
-    print_json({{"group", map->group},
-                {"view", map->view},
-                {"shard", number},
-                {"owner", owner->id},
-                {"address", owner->address},
-                {"token", shard.token},
-                {"asked", shard.is_asked}});
+    terminal::print_json({{"group", map->group},
+                          {"view", map->view},
+                          {"shard", number},
+                          {"owner", owner->id},
+                          {"address", owner->address},
+                          {"token", shard.token},
+                          {"asked", shard.is_asked}});
   } else {
-    std::cout << shards_text(*map, {shard}, stdout_colours());
+    std::cout << shards_text(*map, {shard}, terminal::stdout_colours());
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-bool is_transient(const Failure& failure) {
-  return failure.code == ExitCode::no_agent || may_be_granted_later(failure);
+bool is_transient(const terminal::Failure& failure) {
+  return failure.code == terminal::ExitCode::no_agent || may_be_granted_later(failure);
 }
 
 /// A drained member is usually a holder, so a long queue is only read as far as needed.
-Outcome<bool> has_incarnation(const ShardCommandOptions& options, const std::string& what,
-                              std::uint64_t incarnation) {
+terminal::Outcome<bool> has_incarnation(const ShardCommandOptions& options, const std::string& what,
+                                        std::uint64_t incarnation) {
   constexpr std::uint64_t growth = 16;
   const auto is_meant = [&](const api::GroupMember& one) {
     return one.id == options.id && one.since == incarnation;
@@ -129,8 +132,8 @@ Outcome<bool> has_incarnation(const ShardCommandOptions& options, const std::str
 }
 
 /// Reads the group until that incarnation is gone. Outlasts a restart of the agent.
-Outcome<void> await_lease_end(const ShardCommandOptions& options, const std::string& what,
-                              std::uint64_t incarnation) {
+terminal::Outcome<void> await_lease_end(const ShardCommandOptions& options, const std::string& what,
+                                        std::uint64_t incarnation) {
   using Clock = std::chrono::steady_clock;
   const auto end = Clock::now() + parse_duration(options.wait).value_or(Duration::zero());
   for (;; std::this_thread::sleep_for(drain_poll_interval)) {
@@ -141,8 +144,8 @@ Outcome<void> await_lease_end(const ShardCommandOptions& options, const std::str
     }
     if (is_there && !*is_there) return {};
     if (is_late) {
-      return refused(what, options.id + " is still in " + options.group + " after --wait",
-                     "it goes when it releases its lease, or when that ends");
+      return terminal::refused(what, options.id + " is still in " + options.group + " after --wait",
+                               "it goes when it releases its lease, or when that ends");
     }
   }
 }
@@ -168,8 +171,8 @@ bool has_run_out(const ShardCommandOptions& options, std::uint64_t after_view) {
 }
 
 /// Reads the map until the worker has no shards or is gone. Outlasts a restart of the agent.
-Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOptions& options,
-                                                const std::string& what) {
+terminal::Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOptions& options,
+                                                          const std::string& what) {
   using Clock = std::chrono::steady_clock;
   const auto end = Clock::now() + parse_duration(options.wait).value_or(Duration::zero());
   for (;; std::this_thread::sleep_for(drain_poll_interval)) {
@@ -181,28 +184,30 @@ Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOptions& optio
     }
     const ShardMap::Worker* const worker = find_worker(*map, options.id);
     if (worker != nullptr && worker->state == WorkerState::active) {
-      return refused(what, options.id + " is active again: it was resumed, or has joined again");
+      return terminal::refused(
+          what, options.id + " is active again: it was resumed, or has joined again");
     }
     if (worker == nullptr || worker->shards == 0 || options.wait.empty()) return map;
     if (is_late) {
-      return refused(what,
-                     fmt::format("{} still has {} after --wait, and goes on draining", options.id,
-                                 counted(worker->shards, "shard")),
-                     "'rollcall group shards " + options.group + "' shows what is stuck");
+      return terminal::refused(what,
+                               fmt::format("{} still has {} after --wait, and goes on draining",
+                                           options.id, counted(worker->shards, "shard")),
+                               "'rollcall group shards " + options.group + "' shows what is stuck");
     }
   }
 }
 
-Outcome<ExitCode> run_group_drain(ShardCommandOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& options) {
   const std::string what = "group drain";
   const auto answer = ask_about_shards(options.agent, what, api::drain_worker,
                                        {.path = {options.group, options.id}});
   if (!answer) return std::unexpected(answer.error());
   const auto present_departure = [&] {
     if (has_run_out(options, answer->view)) {
-      remark(what, options.id +
-                       " did not release its lease, which has run out; if it hangs, it may still "
-                       "be working, so restart it");
+      terminal::remark(
+          what, options.id +
+                    " did not release its lease, which has run out; if it hangs, it may still "
+                    "be working, so restart it");
     }
     return present_line(options.agent, answer, options.id + " has left " + options.group);
   };
@@ -220,14 +225,16 @@ Outcome<ExitCode> run_group_drain(ShardCommandOptions& options) {
   const auto map = await_drained(options, what);
   if (!map) return std::unexpected(map.error());
   if (std::ranges::count(map->workers, WorkerState::active, &ShardMap::Worker::state) == 0) {
-    remark(what, "no worker of " + options.group + " is active, so released shards have no owner");
+    terminal::remark(
+        what, "no worker of " + options.group + " is active, so released shards have no owner");
   }
   const ShardMap::Worker* const worker = find_worker(*map, options.id);
   if (worker == nullptr) return present_departure();
   if (worker->state == WorkerState::condemned) {
-    remark(what, options.id +
-                     " is condemned, so its lease will end; it can then join again and get "
-                     "shards, unless you stop its process");
+    terminal::remark(what,
+                     options.id +
+                         " is condemned, so its lease will end; it can then join again and get "
+                         "shards, unless you stop its process");
   }
   return present_line(options.agent, answer,
                       fmt::format("{} is {} and has {} of {}", options.id,
@@ -235,7 +242,7 @@ Outcome<ExitCode> run_group_drain(ShardCommandOptions& options) {
                                   counted(worker->shards, "shard"), options.group));
 }
 
-Outcome<ExitCode> run_group_resume(ShardCommandOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_group_resume(ShardCommandOptions& options) {
   const std::string what = "group resume";
   const auto answer = ask_about_shards(options.agent, what, api::resume_worker,
                                        {.path = {options.group, options.id}});
@@ -245,8 +252,8 @@ Outcome<ExitCode> run_group_resume(ShardCommandOptions& options) {
     if (!map) return std::unexpected(map.error());
     const ShardMap::Worker* const worker = find_worker(*map, options.id);
     if (worker == nullptr || worker->state == WorkerState::condemned) {
-      return refused(what, options.id + " is condemned, which cannot be undone",
-                     "it can join again after its lease has ended");
+      return terminal::refused(what, options.id + " is condemned, which cannot be undone",
+                               "it can join again after its lease has ended");
     }
   }
   return present_line(options.agent, answer, options.id + " is active in " + options.group);
@@ -258,19 +265,20 @@ CLI::Option* add_linearizable_flag(CLI::App& command, ShardCommandOptions& optio
       "Read the latest committed state instead of this agent's copy; needs a quorum");
 }
 
-void add_shard_reads(CLI::App& family, Invocation& invocation) {
-  auto& shards = add_command(family, "shards", "Show who owns the shards, and what is stuck");
+void add_shard_reads(CLI::App& family, terminal::Invocation& invocation) {
+  auto& shards =
+      terminal::add_command(family, "shards", "Show who owns the shards, and what is stuck");
   auto& shown = on_run<ShardCommandOptions>(shards, invocation, run_group_shards);
   auto* const group =
       shards.add_option("group", shown.group, "Default: list the groups with shards")
-          ->check(check_group_name)
+          ->check(terminal::check_group_name)
           ->type_name("GROUP");
   shards.add_flag("--each", shown.lists_each, "Show a row for each shard, with its fencing token")
       ->needs(group);
   add_linearizable_flag(shards, shown)->needs(group);
   add_agent_flags(shards, shown.agent);
 
-  auto& owner = add_command(family, "owner", "Show the worker that owns a key's shard");
+  auto& owner = terminal::add_command(family, "owner", "Show the worker that owns a key's shard");
   auto& asked = on_run<ShardCommandOptions>(
       owner, invocation, run_group_owner,
       [&invocation](ShardCommandOptions& given) { given.rest = invocation.take_rest(); });
@@ -278,7 +286,7 @@ void add_shard_reads(CLI::App& family, Invocation& invocation) {
   owner.add_option("key", asked.key, "Any text; it is hashed as in the libraries")
       ->type_name("KEY");
   owner.add_option("--shard", asked.shard, "A shard's number, instead of a key")
-      ->check(whole_number(0, shard_number_max))
+      ->check(terminal::whole_number(0, shard_number_max))
       ->type_name("NUMBER");
   add_linearizable_flag(owner, asked);
   add_agent_flags(owner, asked.agent);
@@ -288,22 +296,22 @@ void add_shard_reads(CLI::App& family, Invocation& invocation) {
 
 }  // namespace
 
-void add_group_shard_commands(CLI::App& family, Invocation& invocation) {
+void add_group_shard_commands(CLI::App& family, terminal::Invocation& invocation) {
   add_shard_reads(family, invocation);
 
-  auto& drain =
-      add_command(family, "drain", "Safely take away a leadership, a lock or a worker's shards");
+  auto& drain = terminal::add_command(family, "drain",
+                                      "Safely take away a leadership, a lock or a worker's shards");
   auto& drained = on_run<ShardCommandOptions>(drain, invocation, run_group_drain);
   add_group_word(drain, drained.group);
   add_id_word(drain, drained.id);
-  add_duration(drain, "--wait", drained.wait,
-               "Wait up to this long until it holds nothing; exit with 1 otherwise");
+  terminal::add_duration(drain, "--wait", drained.wait,
+                         "Wait up to this long until it holds nothing; exit with 1 otherwise");
   add_agent_flags(drain, drained.agent);
   drain.footer(
       "A holder is asked to stop, and its successor starts after its release or the end of its "
       "lease.\nA worker is asked for all its shards, and gets no more until 'group resume'.");
 
-  auto& resume = add_command(family, "resume", "End the drain of a worker");
+  auto& resume = terminal::add_command(family, "resume", "End the drain of a worker");
   auto& resumed = on_run<ShardCommandOptions>(resume, invocation, run_group_resume);
   add_group_word(resume, resumed.group);
   add_id_word(resume, resumed.id);

@@ -25,7 +25,7 @@ struct HealthOptions {
   std::string wait = "0s";
 };
 
-Outcome<client::Answer<api::Ready>> ask_for_health(const HealthOptions& options) {
+terminal::Outcome<client::Answer<api::Ready>> ask_for_health(const HealthOptions& options) {
   client::Request<> request{.timeout = answer_time_max};
   if (options.level == "member") request.query.emplace_back("for", "membership");
   if (options.level == "serving" || options.level == "restart") {
@@ -36,11 +36,12 @@ Outcome<client::Answer<api::Ready>> ask_for_health(const HealthOptions& options)
 }
 
 /// Another try may end otherwise: nothing answers yet, or it is not ready yet.
-bool may_change(const Failure& failure) {
-  return failure.code == ExitCode::no_agent || failure.code == ExitCode::refused;
+bool may_change(const terminal::Failure& failure) {
+  return failure.code == terminal::ExitCode::no_agent ||
+         failure.code == terminal::ExitCode::refused;
 }
 
-Outcome<ExitCode> run_health(const HealthOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_health(const HealthOptions& options) {
   const auto wait = parse_duration(options.wait).value_or(Duration::zero());
   const auto deadline = Clock::now() + std::chrono::duration_cast<Clock::duration>(wait);
   for (;;) {
@@ -54,9 +55,9 @@ Outcome<ExitCode> run_health(const HealthOptions& options) {
 
 }  // namespace
 
-void add_health_command(CLI::App& program, Invocation& invocation) {
-  auto& health = add_command(program, "health",
-                             "Check that the agent answers, is in the cluster, or is ready");
+void add_health_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& health = terminal::add_command(
+      program, "health", "Check that the agent answers, is in the cluster, or is ready");
   auto& options = on_run<HealthOptions>(health, invocation, run_health);
   health
       .add_option(
@@ -64,10 +65,10 @@ void add_health_command(CLI::App& program, Invocation& invocation) {
           "alive: the agent answers. member: it is in the cluster. ready: the cluster also "
           "accepts writes, and all its voters were there since this agent started. serving: "
           "it accepts writes. restart: all voters work, so one member may be stopped")
-      ->check(one_of({"alive", "member", "ready", "serving", "restart"}))
+      ->check(terminal::one_of({"alive", "member", "ready", "serving", "restart"}))
       ->type_name("alive|member|ready|serving|restart")
       ->capture_default_str();
-  add_duration(health, "--wait", options.wait, "How long to wait for that state")
+  terminal::add_duration(health, "--wait", options.wait, "How long to wait for that state")
       ->capture_default_str();
   add_agent_flags(health, options.agent);
   health.footer(

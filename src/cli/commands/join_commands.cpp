@@ -31,23 +31,26 @@ void print_attempts(const api::Joined& answer) {
     std::cout << "joined\n";
     return;
   }
-  Table table({{"SEED"}, {"OUTCOME"}});
+  terminal::Table table({{"SEED"}, {"OUTCOME"}});
   for (const JoinAttempt& attempt : answer.attempts) {
-    table.add({attempt.seed, Cell(attempt.outcome, attempt.joined ? Paint::green : Paint::yellow)});
+    table.add(
+        {attempt.seed, terminal::Cell(attempt.outcome, attempt.joined ? terminal::Paint::green
+                                                                      : terminal::Paint::yellow)});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
 }
 
-Outcome<ExitCode> cancel_join(const AgentOptions& options) {
+terminal::Outcome<terminal::ExitCode> cancel_join(const AgentOptions& options) {
   return present_line(
       options, ask(options, "join", api::cancel_join, {.timeout = leave_timeout}),
       "the agent has stopped looking for other members; 'rollcall join ADDRESS' starts again");
 }
 
-Outcome<ExitCode> run_join(const JoinOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_join(const JoinOptions& options) {
   if (options.cancel) return cancel_join(options.agent);
   if (options.seeds.empty()) {
-    return bad_usage("join", "no address is given", "give the HOST:PORT of a member, or --cancel");
+    return terminal::bad_usage("join", "no address is given",
+                               "give the HOST:PORT of a member, or --cancel");
   }
   const auto answer = ask(options.agent, "join", api::join_cluster,
                           {.body = {options.seeds}, .timeout = join_timeout});
@@ -63,11 +66,11 @@ void print_left(const api::Left& answer) {
          "cluster tolerates one failure less; 'rollcall voters' reduces the number of voters\n";
 }
 
-Outcome<ExitCode> run_leave(const AgentOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_leave(const AgentOptions& options) {
   const auto answer = ask(options, "leave", api::leave_cluster, {.timeout = leave_timeout});
   if (answer && answer->still_needed) {
     if (options.json) print_body(answer->body);
-    return refused(
+    return terminal::refused(
         "leave",
         "the agent has left, but it is still a voter, and the voters that stay are no majority",
         "keep its data directory, and bring it back with 'rollcall join HOST:PORT'; add a member "
@@ -77,7 +80,7 @@ Outcome<ExitCode> run_leave(const AgentOptions& options) {
 }
 
 /// The agent knows nothing of commands; its user wants to know which one helps.
-Failure explained(Failure failure, const std::string& name) {
+terminal::Failure explained(terminal::Failure failure, const std::string& name) {
   if (failure.agent_code == "unknown-member") {
     failure.why = "no member named '" + name + "' is known";
     failure.todo = "'rollcall members' lists them";
@@ -92,11 +95,11 @@ struct ForceOptions : AgentOptions {
   std::string name;
 };
 
-Outcome<ExitCode> run_force_leave(const ForceOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_force_leave(const ForceOptions& options) {
   const std::string& name = options.name;
   if (!is_valid_name(name)) {
-    return bad_usage("force-leave", "'" + name + "' is not a valid member name",
-                     "a name is " + std::string(name_rule));
+    return terminal::bad_usage("force-leave", "'" + name + "' is not a valid member name",
+                               "a name is " + std::string(name_rule));
   }
   const auto answer =
       ask(options, "force-leave", api::force_leave, {.path = {name}, .timeout = leave_timeout});
@@ -111,8 +114,8 @@ std::string check_seed(const std::string& seed) {
 
 }  // namespace
 
-void add_join_commands(CLI::App& program, Invocation& invocation) {
-  auto& join = add_command(program, "join", "Join a cluster through any of its members");
+void add_join_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& join = terminal::add_command(program, "join", "Join a cluster through any of its members");
   auto& join_options = on_run<JoinOptions>(join, invocation, run_join);
   auto* const addresses = join.add_option("addresses", join_options.seeds,
                                           "Members to join; one that answers is enough");
@@ -122,10 +125,11 @@ void add_join_commands(CLI::App& program, Invocation& invocation) {
   addresses->excludes(cancel);
   add_agent_flags(join, join_options.agent);
 
-  auto& leave = add_command(program, "leave", "Leave the cluster, but keep the agent running");
+  auto& leave =
+      terminal::add_command(program, "leave", "Leave the cluster, but keep the agent running");
   add_agent_flags(leave, on_run<AgentOptions>(leave, invocation, run_leave));
 
-  auto& force = add_command(program, "force-leave", "Mark a failed member as left");
+  auto& force = terminal::add_command(program, "force-leave", "Mark a failed member as left");
   auto& force_options = on_run<ForceOptions>(force, invocation, run_force_leave);
   force.add_option("name", force_options.name, "The failed member")->required()->type_name("NAME");
   add_agent_flags(force, force_options);

@@ -22,7 +22,7 @@ struct TokenOptions {
   std::vector<std::string> read_prefixes;
 };
 
-Outcome<ExitCode> create_token(const TokenOptions& options) {
+terminal::Outcome<terminal::ExitCode> create_token(const TokenOptions& options) {
   const std::string secret = seal::new_token();
   agent::Token token{.scope = {.readable = options.read_prefixes},
                      .hash = seal::token_hash(secret),
@@ -32,21 +32,22 @@ Outcome<ExitCode> create_token(const TokenOptions& options) {
   auto& prefixes = token.right == http::Right::read ? token.scope.readable : token.scope.writable;
   prefixes.insert(prefixes.begin(), options.prefixes.begin(), options.prefixes.end());
   if (const std::string problem = agent::problem_with_scope(token); !problem.empty()) {
-    return bad_usage("token create", problem);
+    return terminal::bad_usage("token create", problem);
   }
   std::cout << secret << '\n' << agent::token_line(token) << '\n';
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_token(CLI::App& program, Invocation& invocation) {
-  auto& family = add_command(program, "token", "Create tokens for clients of the HTTP API");
+void add_token(CLI::App& program, terminal::Invocation& invocation) {
+  auto& family =
+      terminal::add_command(program, "token", "Create tokens for clients of the HTTP API");
   family.require_subcommand(1);
-  auto& create =
-      add_command(family, "create", "Print a new token, and the line for the agent's token file");
+  auto& create = terminal::add_command(
+      family, "create", "Print a new token, and the line for the agent's token file");
   auto& options = on_run<TokenOptions>(create, invocation, create_token);
   create.add_option("role", options.role, "What the token allows")
       ->required()
-      ->check(one_of({"read", "write", "operate"}))
+      ->check(terminal::one_of({"read", "write", "operate"}))
       ->type_name("read|write|operate");
   create
       .add_option("--name,--comment", options.name,
@@ -56,12 +57,12 @@ void add_token(CLI::App& program, Invocation& invocation) {
       .add_option("--prefix", options.prefixes,
                   "Limit it to groups, locks, services, events and queries whose names begin with "
                   "this (repeatable)")
-      ->check(check_group_name)
+      ->check(terminal::check_group_name)
       ->type_name("PREFIX");
   create
       .add_option("--read-prefix", options.read_prefixes,
                   "Let a limited token also read the names that begin with this (repeatable)")
-      ->check(check_group_name)
+      ->check(terminal::check_group_name)
       ->type_name("PREFIX");
   create.footer(
       "The first line is for the client: --token, ROLLCALL_TOKEN, or Authorization: Bearer TOKEN.\n"
@@ -70,14 +71,15 @@ void add_token(CLI::App& program, Invocation& invocation) {
 
 }  // namespace
 
-void add_key_commands(CLI::App& program, Invocation& invocation) {
+void add_key_commands(CLI::App& program, terminal::Invocation& invocation) {
   add_token(program, invocation);
-  auto& command = add_command(program, "keygen", "Print a new key for the members of a cluster");
+  auto& command =
+      terminal::add_command(program, "keygen", "Print a new key for the members of a cluster");
   command.footer(
       "Keep it in a file that only the agent can read, the same on every machine:\n"
       "  (umask 077; rollcall keygen > cluster.key)\n"
       "  rollcall agent --key-file cluster.key ...");
-  print_on_run(command, invocation, [] { return seal::new_key() + '\n'; });
+  terminal::print_on_run(command, invocation, [] { return seal::new_key() + '\n'; });
 }
 
 }  // namespace rollcall::cli

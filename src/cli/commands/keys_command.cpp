@@ -44,7 +44,7 @@ struct KeysOptions {
   bool all = false;
 };
 
-using KeysAnswer = Outcome<client::Answer<api::Keys>>;
+using KeysAnswer = terminal::Outcome<client::Answer<api::Keys>>;
 
 KeysAnswer ask_for_keys(const KeysOptions& options) {
   return ask(options.agent, "keys", api::list_keys);
@@ -54,13 +54,14 @@ KeysAnswer ask_for_keys(const KeysOptions& options) {
 
 /// A row for each member: what it seals with, and what it understands.
 void print_keys(const api::Keys& report) {
-  Table table({{"MEMBER"}, {"ENCRYPTS WITH"}, {"ALSO DECRYPTS"}, {""}});
+  terminal::Table table({{"MEMBER"}, {"ENCRYPTS WITH"}, {"ALSO DECRYPTS"}, {""}});
   for (const MemberKeys& member : report.members) {
     const std::vector<std::string>& ids = member.keys;
     const std::string name = printable(member.member);
     if (ids.empty()) {
-      table.add(
-          {name, "", "", Cell(member.running ? "not known yet" : "not running", Paint::yellow)});
+      table.add({name, "", "",
+                 terminal::Cell(member.running ? "not known yet" : "not running",
+                                terminal::Paint::yellow)});
       continue;
     }
     const std::string others = joined(std::span(ids).subspan(1), " ");
@@ -70,13 +71,15 @@ void print_keys(const api::Keys& report) {
       note += note.empty() ? "" : "; ";
       note += "not in its key file";
     }
-    table.add({name, Cell(ids.front(), ids.front() == "open" ? Paint::yellow : Paint::none), others,
-               Cell(note, Paint::yellow)});
+    table.add({name,
+               terminal::Cell(ids.front(), ids.front() == "open" ? terminal::Paint::yellow
+                                                                 : terminal::Paint::none),
+               others, terminal::Cell(note, terminal::Paint::yellow)});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
 }
 
-Outcome<ExitCode> run_list(const KeysOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_list(const KeysOptions& options) {
   return present(options.agent, ask_for_keys(options), [&options](const api::Keys& report) {
     api::Keys listed = report;
     const auto is_gone = [](const MemberKeys& one) { return one.is_short_lived && !one.running; };
@@ -84,8 +87,8 @@ Outcome<ExitCode> run_list(const KeysOptions& options) {
         options.all ? ""
                     : hide_leftovers(listed.members, "short-lived members that are gone", is_gone);
     print_keys(listed);
-    if (!note.empty()) remark("keys", note);
-    for (const std::string& one : differing_key_files(options.agent)) remark("keys", one);
+    if (!note.empty()) terminal::remark("keys", note);
+    for (const std::string& one : differing_key_files(options.agent)) terminal::remark("keys", one);
   });
 }
 
@@ -120,7 +123,7 @@ KeysAnswer wait_for_members(const KeysOptions& options) {
       if (!is_to_follow(member) || member.keys == report->keys) continue;
       behind.push_back(printable(member.member));
     }
-    return refused(
+    return terminal::refused(
         "keys",
         "this agent has changed its keys, but " + first_few(behind) + " did not follow within 10 s",
         "check 'rollcall keys list', and repeat the step");
@@ -148,11 +151,11 @@ KeysAnswer change(const KeysOptions& options, const api::Operation<api::Keys, Bo
   auto changed = ask(options.agent, "keys", operation, request);
   if (!changed) return changed;
   if (changed->keys.empty()) {
-    return refused("keys", "the agent's answer names no key");
+    return terminal::refused("keys", "the agent's answer names no key");
   }
   auto report = wait_for_members(options);
   if (report && report->keys != changed->keys) {
-    return refused(
+    return terminal::refused(
         "keys",
         "the keys were changed through another member at the same time, and that change won",
         "check 'rollcall keys list', and repeat the step if necessary");
@@ -181,8 +184,8 @@ std::string members_text(const api::Keys& report) {
   return running == 2 ? "both members" : "all " + std::to_string(running) + " members";
 }
 
-Outcome<ExitCode> tell(const KeysOptions& options, const KeysAnswer& report,
-                       const std::string& what) {
+terminal::Outcome<terminal::ExitCode> tell(const KeysOptions& options, const KeysAnswer& report,
+                                           const std::string& what) {
   return present(options.agent, report, [&what](const api::Keys& keys) {
     std::cout << what << members_text(keys) << '\n';
   });
@@ -198,41 +201,42 @@ bool is_private(const AgentOptions& agent) {
 }
 
 /// What was given on the command line, on standard input or in a file; "" if nothing was.
-Outcome<std::string> text_given(const KeysOptions& options) {
+terminal::Outcome<std::string> text_given(const KeysOptions& options) {
   constexpr std::size_t bytes_max = 65'536;
   const bool is_piped = options.key == "-";
   if (!is_piped && options.file.empty()) return options.key;
   const std::string source = is_piped ? "standard input" : options.file;
   auto text = is_piped ? documents::read_text(std::cin, bytes_max)
                        : documents::read_text(options.file, bytes_max);
-  if (!text) return bad_usage("keys", source + " " + text.error());
-  if (text->empty()) return bad_usage("keys", source + " is empty");
+  if (!text) return terminal::bad_usage("keys", source + " " + text.error());
+  if (text->empty()) return terminal::bad_usage("keys", source + " is empty");
   return *std::move(text);
 }
 
 /// The id of the key that was given by its id, or whole. A whole key does not leave this process.
-Outcome<std::string> id_given(const KeysOptions& options) {
+terminal::Outcome<std::string> id_given(const KeysOptions& options) {
   const auto text = text_given(options);
   if (!text) return text;
   if (text->empty()) {
-    return bad_usage("keys", "no key is given; 'rollcall keys list' shows them");
+    return terminal::bad_usage("keys", "no key is given; 'rollcall keys list' shows them");
   }
   std::string id = text->substr(0, text->find_last_not_of(" \t\r\n") + 1);
   if (seal::parse_key_id(id)) return id;
   const auto keys = seal::KeyRing::parse(*text, "");
   if (keys && keys->keys().size() == 1) return seal::key_id_text(keys->first().id);
-  return bad_usage(
+  return terminal::bad_usage(
       "keys",
       "this is neither a key nor a key's id (8 hexadecimal digits, as in 'rollcall keys list')");
 }
 
 /// Without a key the agent makes a new one, which then is never on its way in the open.
-Outcome<ExitCode> run_add(const KeysOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_add(const KeysOptions& options) {
   const auto key = text_given(options);
   if (!key) return std::unexpected(key.error());
   if (!key->empty() && !is_private(options.agent)) {
-    return refused("keys add", "the key would travel unencrypted to " + options.agent.http,
-                   "omit KEY so that the agent creates one, or run this on the agent's machine");
+    return terminal::refused(
+        "keys add", "the key would travel unencrypted to " + options.agent.http,
+        "omit KEY so that the agent creates one, or run this on the agent's machine");
   }
   const auto report = post_step(options, KeyStep::add, *key);
   if (!report) return std::unexpected(report.error());
@@ -242,20 +246,21 @@ Outcome<ExitCode> run_add(const KeysOptions& options) {
   return tell(options, report, id_given(added).value_or("the key") + " is now known to ");
 }
 
-Outcome<ExitCode> run_use(const KeysOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_use(const KeysOptions& options) {
   const auto id = id_given(options);
   if (!id) return std::unexpected(id.error());
   return tell(options, post_step(options, KeyStep::use, *id), *id + " is now used by ");
 }
 
-Outcome<ExitCode> run_remove(const KeysOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_remove(const KeysOptions& options) {
   const auto id = id_given(options);
   if (!id) return std::unexpected(id.error());
   return tell(options, remove_key(options, *id), *id + " was removed from ");
 }
 
 /// Members that do not run and may not be cut off: they would hold up the last step.
-Outcome<void> refuse_if_members_are_absent(const KeysOptions& options, const api::Keys& report) {
+terminal::Outcome<void> refuse_if_members_are_absent(const KeysOptions& options,
+                                                     const api::Keys& report) {
   std::vector<std::string> names;
   std::size_t short_lived = 0;
   for (const MemberKeys& member : report.members) {
@@ -274,7 +279,7 @@ Outcome<void> refuse_if_members_are_absent(const KeysOptions& options, const api
   if (short_lived > 0) {
     absent += (names.empty() ? "" : ", and ") + counted(short_lived, "short-lived member");
   }
-  return refused(
+  return terminal::refused(
       "keys rotate",
       "these members are not running, and could not rejoin with the key that they have: " + absent +
           "; nothing was changed",
@@ -285,7 +290,7 @@ Outcome<void> refuse_if_members_are_absent(const KeysOptions& options, const api
 }
 
 /// All steps at once, to a new key.
-Outcome<ExitCode> run_rotate(const KeysOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_rotate(const KeysOptions& options) {
   const auto before = ask_for_keys(options);
   if (!before) return std::unexpected(before.error());
   if (const auto ready = refuse_if_members_are_absent(options, *before); !ready) {
@@ -300,7 +305,7 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
     report = remove_key(options, old);
   }
   if (!report) {
-    Failure failure = report.error();
+    terminal::Failure failure = report.error();
     failure.why += " (key " + id + " was added; 'rollcall keys list' shows the current state)";
     // The new key is never shown, so nobody could give it to an agent without a key file.
     if (const auto now = ask_for_keys(options); failure.todo.empty() && now && !are_saved(*now)) {
@@ -312,23 +317,24 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
     return std::unexpected(failure);
   }
   if (report->keys != std::vector<std::string>{id}) {
-    return refused("keys rotate",
-                   "somebody else changed the keys meanwhile: key " + id + " is not the only one",
-                   "check what is there with 'rollcall keys list', and run this again");
+    return terminal::refused(
+        "keys rotate",
+        "somebody else changed the keys meanwhile: key " + id + " is not the only one",
+        "check what is there with 'rollcall keys list', and run this again");
   }
   return tell(options, report, "key " + id + " is now the only key on ");
 }
 
-using Run = Outcome<ExitCode> (*)(const KeysOptions&);
+using Run = terminal::Outcome<terminal::ExitCode> (*)(const KeysOptions&);
 
 struct Step {
   CLI::App& command;
   KeysOptions& options;
 };
 
-Step add_step(CLI::App& family, Invocation& invocation, const char* name, const char* help,
-              Run run) {
-  auto& command = add_command(family, name, help);
+Step add_step(CLI::App& family, terminal::Invocation& invocation, const char* name,
+              const char* help, Run run) {
+  auto& command = terminal::add_command(family, name, help);
   return {command, on_run<KeysOptions>(command, invocation, run)};
 }
 
@@ -340,7 +346,7 @@ void add_key(const Step& step, const char* type, const char* help) {
 }
 
 std::string check_cut_off(const std::string& word) {
-  if (!word.starts_with('@')) return check_name(word);
+  if (!word.starts_with('@')) return terminal::check_name(word);
   if (word == all_absent || word == all_short_lived) return {};
   return "found '" + printable(word) + "'; allowed: a member's name, @short-lived or @absent";
 }
@@ -356,8 +362,8 @@ void add_names(CLI::App& command, const char* flag, std::vector<std::string>& na
 
 }  // namespace
 
-void add_keys_command(CLI::App& program, Invocation& invocation) {
-  auto& keys = add_command(program, "keys", "Show and change the cluster's keys");
+void add_keys_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& keys = terminal::add_command(program, "keys", "Show and change the cluster's keys");
   keys.require_subcommand(1);
 
   const Step list =
@@ -382,7 +388,7 @@ void add_keys_command(CLI::App& program, Invocation& invocation) {
               "are not running, and @short-lived those of them with 'vote: never'");
   }
   for (const Step& step : {add, rotate}) {
-    add_names(step.command, "--expel", step.options.expel, check_name,
+    add_names(step.command, "--expel", step.options.expel, terminal::check_name,
               "A member that gets no new keys from now on, for example after a theft; all "
               "others need identities (--identity-file)");
   }

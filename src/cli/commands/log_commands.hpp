@@ -7,7 +7,7 @@
 /// The commands of the family `logs`, a file each.
 namespace rollcall::cli {
 
-void add_log_grep(CLI::App& family, Invocation& invocation);
-void add_log_generate(CLI::App& family, Invocation& invocation);
+void add_log_grep(CLI::App& family, terminal::Invocation& invocation);
+void add_log_generate(CLI::App& family, terminal::Invocation& invocation);
 
 }  // namespace rollcall::cli

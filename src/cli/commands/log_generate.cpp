@@ -99,35 +99,36 @@ agent::LogOrder order_of(const GenerateOptions& options) {
 
 /// What each member has written, and how many lines have each text.
 void print_results(const LogTally& tally) {
-  std::vector<Column> columns = {
-      {"MEMBER"}, {"FILE"}, {"BYTES", Align::right}, {"LINES", Align::right}};
+  std::vector<terminal::Column> columns = {
+      {"MEMBER"}, {"FILE"}, {"BYTES", terminal::Align::right}, {"LINES", terminal::Align::right}};
   const auto first = api::answer_or_default<api::GeneratedLog>(tally.results.begin()->second);
   for (const api::CountedText& text : first.texts) {
-    columns.push_back({printable(text.text), Align::right});
+    columns.push_back({printable(text.text), terminal::Align::right});
   }
-  Table table(columns);
+  terminal::Table table(columns);
   for (const auto& [member, result] : tally.results) {
     const auto log = api::answer_or_default<api::GeneratedLog>(result);
-    std::vector<Cell> row = {member, log.file, fmt::to_string(log.bytes),
-                             fmt::to_string(log.lines)};
+    std::vector<terminal::Cell> row = {member, log.file, fmt::to_string(log.bytes),
+                                       fmt::to_string(log.lines)};
     for (const api::CountedText& text : log.texts) row.emplace_back(fmt::to_string(text.count));
-    row.resize(columns.size(), Cell(""));
+    row.resize(columns.size(), terminal::Cell(""));
     table.add(std::move(row));
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
 }
 
-Outcome<ExitCode> run_generate(const GenerateOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_generate(const GenerateOptions& options) {
   const auto tally = generate_logs(options, agent::to_api(order_of(options)));
   if (!tally) return std::unexpected(tally.error());
   if (!options.agent.json && !tally->results.empty()) print_results(*tally);
-  return tally->is_complete() ? ExitCode::done : ExitCode::refused;
+  return tally->is_complete() ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
 }  // namespace
 
-void add_log_generate(CLI::App& family, Invocation& invocation) {
-  auto& generate = add_command(family, "generate", "Write a log for tests on all members, or some");
+void add_log_generate(CLI::App& family, terminal::Invocation& invocation) {
+  auto& generate =
+      terminal::add_command(family, "generate", "Write a log for tests on all members, or some");
   auto& options = on_run<GenerateOptions>(generate, invocation, run_generate);
   generate.add_option("--size", options.size, "How long the log of each member is")
       ->check(check_bytes)
@@ -145,7 +146,7 @@ void add_log_generate(CLI::App& family, Invocation& invocation) {
       ->check(check_text)
       ->type_name("TEXT=COUNT");
   generate.add_option("--seed", options.seed, "The same seed makes the same logs")
-      ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
+      ->check(terminal::whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("NUMBER")
       ->capture_default_str();
   generate
@@ -156,8 +157,8 @@ void add_log_generate(CLI::App& family, Invocation& invocation) {
   add_asked_members(generate, options, "10m");
 }
 
-void add_log_commands(CLI::App& program, Invocation& invocation) {
-  auto& family = add_command(program, "logs", "Search the logs of all members");
+void add_log_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& family = terminal::add_command(program, "logs", "Search the logs of all members");
   family.require_subcommand(1);
   add_log_grep(family, invocation);
   add_log_generate(family, invocation);

@@ -55,10 +55,12 @@ class LinePrinter {
   void print(const api::Found& found) const {
     const std::string member = printable(found.member);
     for (const api::FoundLine& line : found.lines) {
-      std::cout << painted(member, Paint::green, colours_) << colon_
-                << painted(printable(line.file), Paint::dim, colours_) << colon_;
+      std::cout << terminal::painted(member, terminal::Paint::green, colours_) << colon_
+                << terminal::painted(printable(line.file), terminal::Paint::dim, colours_)
+                << colon_;
       if (line.line > 0) {
-        std::cout << painted(std::to_string(line.line), Paint::yellow, colours_) << colon_;
+        std::cout << terminal::painted(std::to_string(line.line), terminal::Paint::yellow, colours_)
+                  << colon_;
       }
       std::cout << text_of(line.text) << (line.cut ? "…\n" : "\n");
     }
@@ -67,12 +69,12 @@ class LinePrinter {
  private:
   /// Only a terminal can be commanded by what is in a log.
   [[nodiscard]] std::string text_of(const std::string& text) const {
-    return is_terminal_ ? joined(split_at(text, '\t'), "\t", printable) : text;
+    return is_terminal_ ? joined(terminal::split_at(text, '\t'), "\t", printable) : text;
   }
 
   bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
-  Colours colours_ = stdout_colours();
-  std::string colon_ = painted(":", Paint::dim, colours_);
+  terminal::Colours colours_ = terminal::stdout_colours();
+  std::string colon_ = terminal::painted(":", terminal::Paint::dim, colours_);
 };
 
 std::uint64_t found_by(const std::string& result) {
@@ -89,13 +91,13 @@ void print_counts(const LogTally& tally, std::uint64_t total) {
 void print_summary(const LogTally& tally, std::uint64_t total) {
   const std::string text = fmt::format("{}; {} of {} members answered", counted(total, "line"),
                                        tally.results.size(), tally.asked);
-  std::cout << painted(text, Paint::dim, Colours::on) << '\n';
+  std::cout << terminal::painted(text, terminal::Paint::dim, terminal::Colours::on) << '\n';
 }
 
-Outcome<ExitCode> run_grep(const GrepOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_grep(const GrepOptions& options) {
   if (!options.has_pattern) {
-    return bad_usage("logs grep", "the pattern is missing",
-                     "put it first: rollcall logs grep PATTERN");
+    return terminal::bad_usage("logs grep", "the pattern is missing",
+                               "put it first: rollcall logs grep PATTERN");
   }
   const agent::LinePattern pattern{.text = options.pattern,
                                    .kind = options.is_literal
@@ -103,8 +105,8 @@ Outcome<ExitCode> run_grep(const GrepOptions& options) {
                                                : agent::LinePattern::Kind::expression,
                                    .ignores_case = options.ignores_case};
   if (const auto matcher = agent::LineMatcher::create(pattern); !matcher) {
-    return bad_usage("logs grep", "'" + shown(options.pattern) + "': " + matcher.error(),
-                     options.is_literal ? "" : "search for the text itself with -F");
+    return terminal::bad_usage("logs grep", "'" + shown(options.pattern) + "': " + matcher.error(),
+                               options.is_literal ? "" : "search for the text itself with -F");
   }
   const LinePrinter printer;
   const auto tally = search_logs(options, search_of(options), [&](const api::Found& found) {
@@ -116,17 +118,18 @@ Outcome<ExitCode> run_grep(const GrepOptions& options) {
   if (!options.agent.json) {
     if (options.counts) {
       print_counts(*tally, total);
-    } else if (stdout_colours() == Colours::on) {
+    } else if (terminal::stdout_colours() == terminal::Colours::on) {
       print_summary(*tally, total);
     }
   }
-  return total > 0 && tally->is_complete() ? ExitCode::done : ExitCode::refused;
+  return total > 0 && tally->is_complete() ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
 }  // namespace
 
-void add_log_grep(CLI::App& family, Invocation& invocation) {
-  auto& grep = add_command(family, "grep", "Search the logs of all members, or of some, at once");
+void add_log_grep(CLI::App& family, terminal::Invocation& invocation) {
+  auto& grep =
+      terminal::add_command(family, "grep", "Search the logs of all members, or of some, at once");
   auto& options = on_run<GrepOptions>(grep, invocation, run_grep, [&](GrepOptions& given) {
     given.has_pattern = grep.count("pattern") > 0;
     for (const std::string& word : invocation.take_rest()) {
@@ -148,7 +151,7 @@ void add_log_grep(CLI::App& family, Invocation& invocation) {
                 "Print only how many lines match: for each member, and in total");
   grep.add_flag("-n,--line-number", options.has_numbers, "Print the number of each line");
   grep.add_option("-m,--max-count", options.lines_max, "Stop after this many lines of each member")
-      ->check(whole_number(1, 1'000'000'000))
+      ->check(terminal::whole_number(1, 1'000'000'000))
       ->type_name("NUMBER");
   grep.add_option("--since", options.since, "Only lines logged since then: how long ago, or a time")
       ->type_name("TIME");

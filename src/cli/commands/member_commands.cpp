@@ -29,7 +29,7 @@ struct MembersOptions {
 };
 
 std::string since_text(const Member& member) {
-  return age_text(std::chrono::system_clock::now() - member.since);
+  return terminal::age_text(std::chrono::system_clock::now() - member.since);
 }
 
 std::string rtt_text(std::optional<Duration> rtt) {
@@ -37,8 +37,8 @@ std::string rtt_text(std::optional<Duration> rtt) {
   return fmt::format("{:.2f} ms", std::chrono::duration<double, std::milli>(*rtt).count());
 }
 
-Cell state_cell(const Member& member) {
-  return {std::string(to_text(member.state)), paint_of_state(to_text(member.state))};
+terminal::Cell state_cell(const Member& member) {
+  return {std::string(to_text(member.state)), terminal::paint_of_state(to_text(member.state))};
 }
 
 std::string summary_of(const std::vector<api::Ref<Member>>& members) {
@@ -59,26 +59,27 @@ void print_members(const api::MemberList& list, const MembersOptions& options) {
     note = hide_leftovers(rows, "short-lived members that are gone",
                           [](const auto& one) { return is_short_lived_and_gone(*one); });
   }
-  const Colours colours = stdout_colours();
-  Table table({{"NAME"},
-               {"ADDRESS"},
-               {"STATE"},
-               {"FOR", Align::right},
-               {"INCARNATION", Align::right},
-               {"RTT", Align::right},
-               {"TAGS"}});
+  const terminal::Colours colours = terminal::stdout_colours();
+  terminal::Table table({{"NAME"},
+                         {"ADDRESS"},
+                         {"STATE"},
+                         {"FOR", terminal::Align::right},
+                         {"INCARNATION", terminal::Align::right},
+                         {"RTT", terminal::Align::right},
+                         {"TAGS"}});
   for (const auto& member : rows) {
-    table.add({Cell(member->name, member->name == list.self ? Paint::bold : Paint::none),
+    table.add({terminal::Cell(member->name, member->name == list.self ? terminal::Paint::bold
+                                                                      : terminal::Paint::none),
                member->address, state_cell(*member), since_text(*member),
                fmt::to_string(member->incarnation), rtt_text(member->rtt),
                options.shown_tags.text(member->tags)});
   }
   std::cout << table.text(colours);
   // People like a total; programs that read the table do not.
-  if (colours == Colours::on) {
-    std::cout << painted(summary_of(rows), Paint::dim, colours) << '\n';
+  if (colours == terminal::Colours::on) {
+    std::cout << terminal::painted(summary_of(rows), terminal::Paint::dim, colours) << '\n';
   }
-  if (!note.empty()) remark("members", note);
+  if (!note.empty()) terminal::remark("members", note);
 }
 
 /// "3.5 s"; "-" for none.
@@ -95,14 +96,14 @@ void print_suspects(const api::Suspects& answer) {
     std::cout << "no member is suspected"
               << (has_flapped ? "; these have been flapping lately:\n" : "\n");
   }
-  Table table({{"NAME"},
-               {"ADDRESS"},
-               {"STATE"},
-               {"FOR", Align::right},
-               {"FLAPS", Align::right},
-               {"PENALTY", Align::right},
-               {"HELD DOWN", Align::right},
-               {"MAY BE SILENT", Align::right}});
+  terminal::Table table({{"NAME"},
+                         {"ADDRESS"},
+                         {"STATE"},
+                         {"FOR", terminal::Align::right},
+                         {"FLAPS", terminal::Align::right},
+                         {"PENALTY", terminal::Align::right},
+                         {"HELD DOWN", terminal::Align::right},
+                         {"MAY BE SILENT", terminal::Align::right}});
   for (const auto* const list : {&answer.members, &answer.damped}) {
     for (const Steadiness& one : *list) {
       table.add({one.member.name, one.member.address, state_cell(one.member),
@@ -111,10 +112,10 @@ void print_suspects(const api::Suspects& answer) {
                  seconds_text(one.time_allowed)});
     }
   }
-  if (has_flapped || !answer.members.empty()) std::cout << table.text(stdout_colours());
+  if (has_flapped || !answer.members.empty()) std::cout << table.text(terminal::stdout_colours());
 }
 
-Outcome<ExitCode> run_members(const MembersOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_members(const MembersOptions& options) {
   client::Request<> request;
   if (!options.state.empty()) request.query.emplace_back("state", options.state);
   for (const std::string& tag : options.tags) request.query.emplace_back("tag", tag);
@@ -133,31 +134,31 @@ void print_round_trip(const api::RoundTrip& trip) {
                            trip.measured ? "as last measured" : "estimated");
 }
 
-Outcome<ExitCode> run_rtt(const RttOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_rtt(const RttOptions& options) {
   client::Request<> request{.path = {options.from}};
   if (!options.to.empty()) request.query.emplace_back("to", options.to);
   return present(options.agent, ask(options.agent, "rtt", api::get_round_trip, request),
                  print_round_trip);
 }
 
-Outcome<ExitCode> run_self(const AgentOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_self(const AgentOptions& options) {
   return present_properties(options, ask(options, "self", api::get_self));
 }
 
-Outcome<ExitCode> run_suspects(const AgentOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_suspects(const AgentOptions& options) {
   return present(options, ask(options, "suspects", api::list_suspects), print_suspects);
 }
 
 }  // namespace
 
-void add_member_commands(CLI::App& program, Invocation& invocation) {
-  auto& members = add_command(program, "members", "List the members that an agent knows");
+void add_member_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& members = terminal::add_command(program, "members", "List the members that an agent knows");
   auto& members_options = on_run<MembersOptions>(members, invocation, run_members);
   members.add_option("--state", members_options.state, "Only members in this state")
-      ->check(one_of({"alive", "suspect", "failed", "left"}))
+      ->check(terminal::one_of({"alive", "suspect", "failed", "left"}))
       ->type_name("alive|suspect|failed|left");
   members.add_option("--tag", members_options.tags, "Only members with this tag; repeatable")
-      ->check(check_pair)
+      ->check(terminal::check_pair)
       ->allow_extra_args(false)
       ->type_name("K=V");
   members.add_flag("--all", members_options.all,
@@ -165,19 +166,19 @@ void add_member_commands(CLI::App& program, Invocation& invocation) {
   members_options.shown_tags.add_flags(members, "tags");
   add_agent_flags(members, members_options.agent);
 
-  auto& rtt = add_command(program, "rtt", "Show the round-trip time between two members");
+  auto& rtt = terminal::add_command(program, "rtt", "Show the round-trip time between two members");
   auto& rtt_options = on_run<RttOptions>(rtt, invocation, run_rtt);
   rtt.add_option("member", rtt_options.from, "The first member")->required()->type_name("MEMBER");
   rtt.add_option("other", rtt_options.to, "The other one; default: the agent's own member")
       ->type_name("MEMBER");
   add_agent_flags(rtt, rtt_options.agent);
 
-  auto& self = add_command(program, "self", "Show the agent's own member");
+  auto& self = terminal::add_command(program, "self", "Show the agent's own member");
   add_agent_flags(self, on_run<AgentOptions>(self, invocation, run_self));
 
   add_tags_command(program, invocation);
 
-  auto& suspects = add_command(program, "suspects", "List the members under suspicion");
+  auto& suspects = terminal::add_command(program, "suspects", "List the members under suspicion");
   add_agent_flags(suspects, on_run<AgentOptions>(suspects, invocation, run_suspects));
 }
 

@@ -33,9 +33,9 @@ struct QueryOptions : AskedMembers {
 void print_answer(const QueryAnswer& answer) {
   std::string_view text = answer.text;
   if (text.ends_with('\n')) text.remove_suffix(1);
-  for (const std::string& line : split_at(text, '\n')) {
-    std::cout << printable(answer.member) << ": " << joined(split_at(line, '\t'), "\t", printable)
-              << '\n';
+  for (const std::string& line : terminal::split_at(text, '\n')) {
+    std::cout << printable(answer.member) << ": "
+              << joined(terminal::split_at(line, '\t'), "\t", printable) << '\n';
   }
 }
 
@@ -43,8 +43,8 @@ void print_answer(const QueryAnswer& answer) {
 void print_without_handler(std::vector<std::string> members, const std::string& name) {
   if (members.empty()) return;
   std::ranges::sort(members);
-  remark("query", fmt::format("no handler for '{0}' (--handler query:{0}=COMMAND) on {1}", name,
-                              first_few(members)));
+  terminal::remark("query", fmt::format("no handler for '{0}' (--handler query:{0}=COMMAND) on {1}",
+                                        name, first_few(members)));
 }
 
 http::Flow show_answer(const AgentOptions& agent, const client::Answer<QueryAnswer>& answer,
@@ -56,12 +56,12 @@ http::Flow show_answer(const AgentOptions& agent, const client::Answer<QueryAnsw
   } else if (answer.state == AnswerState::unknown) {
     without_handler.push_back(answer.member);
   } else if (answer.state != AnswerState::heard) {
-    remark("query", answer.member + ": " + answer.text);
+    terminal::remark("query", answer.member + ": " + answer.text);
   }
   return flushed();
 }
 
-Outcome<ExitCode> run_query(const QueryOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_query(const QueryOptions& options) {
   const auto agent = client_of(options.agent, "query");
   if (!agent) return std::unexpected(agent.error());
   // The answer begins with the first word of a member.
@@ -76,32 +76,33 @@ Outcome<ExitCode> run_query(const QueryOptions& options) {
   const api::QueryEnd tally =
       end->value_or(api::QueryEnd{.error = "the agent stopped before all answers were in"});
   if (!tally.error.empty()) {
-    return refused("query", tally.error, "ask again");
+    return terminal::refused("query", tally.error, "ask again");
   }
   if (tally.asked == 0) {
-    return refused("query", "no member matches, so none was asked",
-                   "check 'rollcall members' and 'rollcall services'");
+    return terminal::refused("query", "no member matches, so none was asked",
+                             "check 'rollcall members' and 'rollcall services'");
   }
-  if (!options.agent.json && stdout_colours() == Colours::on) {
-    std::cout << painted(std::to_string(tally.answered) + " of " + std::to_string(tally.asked) +
-                             " answered",
-                         Paint::dim, Colours::on)
+  if (!options.agent.json && terminal::stdout_colours() == terminal::Colours::on) {
+    std::cout << terminal::painted(std::to_string(tally.answered) + " of " +
+                                       std::to_string(tally.asked) + " answered",
+                                   terminal::Paint::dim, terminal::Colours::on)
               << '\n';
   }
   print_without_handler(without_handler, options.name);
   const bool is_done = tally.answered > 0 && tally.answered + without_handler.size() == tally.asked;
-  return is_done ? ExitCode::done : ExitCode::refused;
+  return is_done ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
 }  // namespace
 
-void add_query_command(CLI::App& program, Invocation& invocation) {
-  auto& query =
-      add_command(program, "query",
-                  "Send a query to the handlers on all members, or on some, and print the answers");
-  auto& options = on_run<QueryOptions>(
-      query, invocation, run_query,
-      [&invocation](QueryOptions& given) { take_text_behind(invocation, given.payload); });
+void add_query_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& query = terminal::add_command(
+      program, "query",
+      "Send a query to the handlers on all members, or on some, and print the answers");
+  auto& options =
+      on_run<QueryOptions>(query, invocation, run_query, [&invocation](QueryOptions& given) {
+        terminal::take_text_behind(invocation, given.payload);
+      });
   query.add_option("name", options.name, "The query's name")->required()->type_name("NAME");
   query.add_option("payload", options.payload, "The query's payload")->type_name("TEXT");
   add_asked_members(query, options, "10s");

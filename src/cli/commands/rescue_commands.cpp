@@ -50,25 +50,25 @@ struct BackupOptions {
   bool local = false;
 };
 
-Outcome<ExitCode> show_backup(const BackupOptions& options) {
+terminal::Outcome<terminal::ExitCode> show_backup(const BackupOptions& options) {
   const auto text = agent::backup_json(options.file);
-  if (!text) return refused("backup", text.error().message);
+  if (!text) return terminal::refused("backup", text.error().message);
   if (options.agent.json) {
     print_body(*text);
-    return ExitCode::done;
+    return terminal::ExitCode::done;
   }
-  Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS"}});
+  terminal::Table table({{"GROUP"}, {"VIEW", terminal::Align::right}, {"LEADER"}, {"MEMBERS"}});
   const auto contents = api::answer_or_default<api::BackupContents>(*text);
   for (const api::Group& group : contents.groups) {
     table.add({group.group, fmt::to_string(group.view), group.leader,
                joined(group.members, ", ", &api::GroupMember::id)});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
   if (contents.possibly_old) std::cout << possibly_old_text;
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-Outcome<ExitCode> run_backup(const BackupOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_backup(const BackupOptions& options) {
   if (options.show) return show_backup(options);
   constexpr std::chrono::minutes timeout{2};
   client::Parameters query;
@@ -81,14 +81,14 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
   }
   if (!answer) return std::unexpected(answer.error());
   const auto facts = agent::save_backup(options.file, answer->body);
-  if (!facts) return refused("backup", facts.error().message);
+  if (!facts) return terminal::refused("backup", facts.error().message);
   if (options.agent.json) {
-    print_json({{"file", options.file},
-                {"cluster", facts->cluster},
-                {"log", facts->log},
-                {"groups", facts->groups},
-                {"members", facts->clients},
-                {"possibly_old", options.local}});
+    terminal::print_json({{"file", options.file},
+                          {"cluster", facts->cluster},
+                          {"log", facts->log},
+                          {"groups", facts->groups},
+                          {"members", facts->clients},
+                          {"possibly_old", options.local}});
   } else {
     std::cout << printable(options.file) << " contains the replicated state of cluster "
               << printable(facts->cluster) << ": " << amount_text(*facts) << '\n';
@@ -96,11 +96,11 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
       std::cout << possibly_old_text;
     }
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_backup(CLI::App& program, Invocation& invocation) {
-  auto& command = add_command(program, "backup", "Save the replicated state to a file");
+void add_backup(CLI::App& program, terminal::Invocation& invocation) {
+  auto& command = terminal::add_command(program, "backup", "Save the replicated state to a file");
   auto& options = on_run<BackupOptions>(command, invocation, run_backup);
   command.add_option("file", options.file, "The file; an existing one is replaced")
       ->required()
@@ -125,7 +125,7 @@ void add_floor_option(CLI::App& command, std::uint64_t& floor) {
   command
       .add_option("--token-floor", floor,
                   "The highest fencing token given so far; needed if a clock was or is wrong")
-      ->check(whole_number(0, agent::token_floor_max))
+      ->check(terminal::whole_number(0, agent::token_floor_max))
       ->type_name("TOKEN");
 }
 
@@ -138,10 +138,10 @@ struct RestoreOptions {
   std::uint64_t token_floor = 0;
 };
 
-Outcome<ExitCode> run_restore(const RestoreOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_restore(const RestoreOptions& options) {
   const auto facts = agent::restore_backup(options.file, options.directory, options.cluster,
                                            options.keys, options.token_floor);
-  if (!facts) return refused("restore", facts.error().message);
+  if (!facts) return terminal::refused("restore", facts.error().message);
   give_to_owner(options.directory);
   std::cout << printable(options.directory) << " has a new Raft log with " << amount_text(*facts)
             << " of cluster " << printable(facts->cluster)
@@ -154,11 +154,11 @@ Outcome<ExitCode> run_restore(const RestoreOptions& options) {
                  "fencing tokens may go back. Empty the directory, and restore again with a right "
                  "clock or with --token-floor\n";
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_restore(CLI::App& program, Invocation& invocation) {
-  auto& command = add_command(program, "restore", "Create a new Raft log from a backup");
+void add_restore(CLI::App& program, terminal::Invocation& invocation) {
+  auto& command = terminal::add_command(program, "restore", "Create a new Raft log from a backup");
   auto& options = on_run<RestoreOptions>(command, invocation, run_restore);
   command.add_option("file", options.file, "A file written by 'rollcall backup'")
       ->required()
@@ -171,7 +171,7 @@ void add_restore(CLI::App& program, Invocation& invocation) {
   add_floor_option(command, options.token_floor);
   command.add_option("--cluster", options.cluster, "A new name for the cluster")
       ->type_name("NAME")
-      ->check(check_name);
+      ->check(terminal::check_name);
 }
 
 // --- recover -------------------------------------------------------------------------------------
@@ -197,8 +197,8 @@ bool has_input() {
 }
 
 /// Why nothing needs to be recovered, or nothing may be; nothing: it may.
-std::optional<Failure> objection(const agent::Survivor& survivor,
-                                 const std::vector<agent::Survivor::OtherVoter>& others) {
+std::optional<terminal::Failure> objection(const agent::Survivor& survivor,
+                                           const std::vector<agent::Survivor::OtherVoter>& others) {
   std::vector<std::string> here;
   for (const auto& other : others) {
     if (other.answers) here.push_back(other.name);
@@ -211,9 +211,9 @@ std::optional<Failure> objection(const agent::Survivor& survivor,
                    : list_text(here) + (here.size() == 1 ? " answers" : " answer") +
                          (survivor.votes() ? ", and can form a majority with " + survivor.member()
                                            : ", and can form a majority");
-  return Failure{.what = "recover",
-                 .why = why + ", so there is nothing to recover",
-                 .todo = "start the agent of " + survivor.member()};
+  return terminal::Failure{.what = "recover",
+                           .why = why + ", so there is nothing to recover",
+                           .todo = "start the agent of " + survivor.member()};
 }
 
 void describe(const agent::Survivor& survivor,
@@ -237,35 +237,35 @@ void describe(const agent::Survivor& survivor,
                "aside and follow this log.\n";
 }
 
-Outcome<ExitCode> run_recover(const RecoverOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_recover(const RecoverOptions& options) {
   auto survivor = agent::Survivor::open(options.directory);
-  if (!survivor) return refused("recover", survivor.error().message);
+  if (!survivor) return terminal::refused("recover", survivor.error().message);
   const auto others = survivor->find_others(options.keys);
-  if (!others) return refused("recover", others.error().message);
+  if (!others) return terminal::refused("recover", others.error().message);
   if (auto why = objection(*survivor, *others)) return std::unexpected(std::move(*why));
   describe(*survivor, *others);
   const bool is_asked = !options.yes && isatty(STDIN_FILENO) == 1;
   if (!options.yes && !is_asked && !survivor->votes()) {
-    return refused("recover", "nothing was changed, because this member is not a voter",
-                   "add --yes if no voter still has its disk");
+    return terminal::refused("recover", "nothing was changed, because this member is not a voter",
+                             "add --yes if no voter still has its disk");
   }
   // A script is not asked, but an answer that it gives counts.
   if (!options.yes && (is_asked || has_input()) && !confirm()) {
-    return refused("recover", "nothing was changed");
+    return terminal::refused("recover", "nothing was changed");
   }
   const auto before = survivor->go_on_alone(options.token_floor);
-  if (!before) return refused("recover", before.error().message);
+  if (!before) return terminal::refused("recover", before.error().message);
   give_to_owner(options.directory);
   std::cout << printable(survivor->member())
             << " is now the only voter. Start its agent, then the others: they become voters once "
                "they have caught up.\n"
                "The previous log is in "
             << printable(before->string()) << "; remove that file once everything works.\n";
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-void add_recover(CLI::App& program, Invocation& invocation) {
-  auto& command = add_command(
+void add_recover(CLI::App& program, terminal::Invocation& invocation) {
+  auto& command = terminal::add_command(
       program, "recover", "Make one surviving voter the only one, after most were lost for good");
   auto& options = on_run<RecoverOptions>(command, invocation, run_recover);
   command
@@ -280,7 +280,7 @@ void add_recover(CLI::App& program, Invocation& invocation) {
 
 }  // namespace
 
-void add_rescue_commands(CLI::App& program, Invocation& invocation) {
+void add_rescue_commands(CLI::App& program, terminal::Invocation& invocation) {
   add_backup(program, invocation);
   add_restore(program, invocation);
   add_recover(program, invocation);

@@ -39,21 +39,24 @@ struct ServiceOptions : ClientOptions {
   std::string note;
 };
 
-Paint paint_of(Health health) {
-  if (health == Health::passing) return Paint::none;
-  return health == Health::warning ? Paint::yellow : Paint::red;
+terminal::Paint paint_of(Health health) {
+  if (health == Health::passing) return terminal::Paint::none;
+  return health == Health::warning ? terminal::Paint::yellow : terminal::Paint::red;
 }
 
 void print_services(const api::ServiceList& list) {
-  Table table({{"SERVICE"}, {"INSTANCES", Align::right}, {"PASSING", Align::right}, {"TAGS"}});
+  terminal::Table table({{"SERVICE"},
+                         {"INSTANCES", terminal::Align::right},
+                         {"PASSING", terminal::Align::right},
+                         {"TAGS"}});
   for (const api::ServiceSummary& one : list.services) {
     table.add({printable(one.service), fmt::to_string(one.count), fmt::to_string(one.passing),
                joined(one.tags, " ")});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
 }
 
-Outcome<ExitCode> run_services(const ServiceOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_services(const ServiceOptions& options) {
   return present(options.agent, ask(options.agent, "services", api::list_services), print_services);
 }
 
@@ -68,7 +71,8 @@ client::Parameters query_of(const ServiceOptions& options) {
 }
 
 /// Critical ones are no answer, but whoever looks wants to know of them where there are no others.
-Failure nobody(const ServiceOptions& options, const std::vector<api::Instance>& critical) {
+terminal::Failure nobody(const ServiceOptions& options,
+                         const std::vector<api::Instance>& critical) {
   const std::string& name = options.name;
   if (critical.empty()) {
     std::string why = "no member offers '" + printable(name) + "'";
@@ -88,7 +92,7 @@ Failure nobody(const ServiceOptions& options, const std::vector<api::Instance>& 
                                 : "repair them, or their checks"};
 }
 
-Outcome<ExitCode> run_lookup(const ServiceOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_lookup(const ServiceOptions& options) {
   client::Request<> request{.path = {options.name}, .query = query_of(options)};
   if (!options.agent.json && !options.wants_passing && !options.wants_all) {
     request.query.emplace_back("critical", "true");
@@ -97,7 +101,7 @@ Outcome<ExitCode> run_lookup(const ServiceOptions& options) {
   if (!answer) return std::unexpected(answer.error());
   if (options.agent.json) {
     print_body(answer->body);
-    return answer->instances.empty() ? ExitCode::refused : ExitCode::done;
+    return answer->instances.empty() ? terminal::ExitCode::refused : terminal::ExitCode::done;
   }
   const auto is_hidden = [&options](const api::Instance& one) {
     return !options.wants_all && one.health == Health::critical;
@@ -105,24 +109,25 @@ Outcome<ExitCode> run_lookup(const ServiceOptions& options) {
   if (std::ranges::all_of(answer->instances, is_hidden)) {
     return std::unexpected(nobody(options, answer->instances));
   }
-  Table table = options.wants_all
-                    ? Table({{"ID"}, {"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}})
-                    : Table({{"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}});
+  terminal::Table table =
+      options.wants_all
+          ? terminal::Table({{"ID"}, {"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}})
+          : terminal::Table({{"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}});
   for (const api::Instance& one : answer->instances) {
     if (is_hidden(one)) continue;
     const bool is_suspected = one.state == MemberState::suspect;
-    std::vector<Cell> row({endpoint_text(one),
-                           printable(one.member) + (is_suspected ? " (suspected)" : ""),
-                           Cell(std::string(to_text(one.health)), paint_of(one.health)),
-                           joined(one.tags, " "), printable(one.note)});
+    std::vector<terminal::Cell> row(
+        {endpoint_text(one), printable(one.member) + (is_suspected ? " (suspected)" : ""),
+         terminal::Cell(std::string(to_text(one.health)), paint_of(one.health)),
+         joined(one.tags, " "), printable(one.note)});
     if (options.wants_all) row.emplace(row.begin(), printable(one.id));
     table.add(std::move(row));
   }
-  std::cout << table.text(stdout_colours());
-  return ExitCode::done;
+  std::cout << table.text(terminal::stdout_colours());
+  return terminal::ExitCode::done;
 }
 
-Outcome<ExitCode> run_watch(const ServiceOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_watch(const ServiceOptions& options) {
   return watch_service(options.agent, client::target_of(api::watch_service.pattern,
                                                         {&options.name, 1}, query_of(options)));
 }
@@ -137,7 +142,7 @@ ServiceOptions with_check(ServiceOptions options, std::size_t index) {
   return options;
 }
 
-Outcome<ExitCode> run_register(const ServiceOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_register(const ServiceOptions& options) {
   const std::string id = options.id.empty() ? options.name : options.id;
   const auto details = details_of(with_check(options, 0), "service register");
   if (!details) return std::unexpected(details.error());
@@ -165,7 +170,7 @@ Outcome<ExitCode> run_register(const ServiceOptions& options) {
       printable("registered " + options.name + (id == options.name ? "" : " as '" + id + "'")));
 }
 
-Outcome<ExitCode> run_report(const ServiceOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_report(const ServiceOptions& options) {
   const api::Report report{.health = api::Codec<Health>::parse(options.health),
                            .note = options.note};
   const auto answer = ask(options.agent, "service report", api::report_service,
@@ -174,16 +179,17 @@ Outcome<ExitCode> run_report(const ServiceOptions& options) {
                       fmt::format("'{}' is {}", printable(options.id), options.health));
 }
 
-Outcome<ExitCode> run_deregister(const ServiceOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_deregister(const ServiceOptions& options) {
   const auto answer =
       ask(options.agent, "service deregister", api::deregister_service, {.path = {options.id}});
   return present_line(options.agent, answer,
                       fmt::format("deregistered '{}'", printable(options.id)));
 }
 
-using RunService = Outcome<ExitCode> (*)(const ServiceOptions&);
+using RunService = terminal::Outcome<terminal::ExitCode> (*)(const ServiceOptions&);
 
-ServiceOptions& prepare_service(CLI::App& command, Invocation& invocation, RunService run) {
+ServiceOptions& prepare_service(CLI::App& command, terminal::Invocation& invocation,
+                                RunService run) {
   auto& options = on_run<ServiceOptions>(command, invocation, run);
   add_agent_flags(command, options.agent);
   return options;
@@ -208,7 +214,7 @@ void add_own_id(CLI::App& command, ServiceOptions& options) {
 void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
   offer.add_option("name", offered.name, "The service's name")->required()->type_name("NAME");
   offer.add_option("--port", offered.port, "The service's port")
-      ->check(whole_number(1, service_port_max))
+      ->check(terminal::whole_number(1, service_port_max))
       ->type_name("PORT");
   offer
       .add_option("--address", offered.address, "The service's host; default: the member's address")
@@ -221,32 +227,32 @@ void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
       ->allow_extra_args(false)
       ->type_name("TAG");
   offer.add_option("--weight", offered.weight, "Its share of the traffic; default: 1")
-      ->check(whole_number(1, UINT16_MAX))
+      ->check(terminal::whole_number(1, UINT16_MAX))
       ->type_name("NUMBER");
   offer
       .add_option("--warning-weight", offered.warning_weight,
                   "Its share during a warning; default: 1")
-      ->check(whole_number(0, UINT16_MAX))
+      ->check(terminal::whole_number(0, UINT16_MAX))
       ->type_name("NUMBER");
-  add_duration(offer, "--ttl", offered.ttl,
-               "The service must report within this time, or lookups leave it out");
+  terminal::add_duration(offer, "--ttl", offered.ttl,
+                         "The service must report within this time, or lookups leave it out");
   add_check_flags(offer, offered, CheckOf::service,
                   "Have the agent check that the service answers; lookups leave it out if it does "
                   "not. Repeatable. Defaults: every 5s, timeout 2s, 3 misses");
-  add_duration(offer, "--remove-after", offered.remove_after,
-               "The service is deregistered when it has been critical for this long");
+  terminal::add_duration(offer, "--remove-after", offered.remove_after,
+                         "The service is deregistered when it has been critical for this long");
 }
 
 }  // namespace
 
-void add_service_commands(CLI::App& program, Invocation& invocation) {
-  prepare_service(add_command(program, "services", "List what members offer"), invocation,
+void add_service_commands(CLI::App& program, terminal::Invocation& invocation) {
+  prepare_service(terminal::add_command(program, "services", "List what members offer"), invocation,
                   run_services);
 
-  auto& family = add_command(program, "service", "Find a service, or offer one");
+  auto& family = terminal::add_command(program, "service", "Find a service, or offer one");
   family.require_subcommand(1);
 
-  auto& lookup = add_command(family, "lookup", "Show where a service is");
+  auto& lookup = terminal::add_command(family, "lookup", "Show where a service is");
   auto& wanted = prepare_service(lookup, invocation, run_lookup);
   add_wanted(lookup, wanted);
   auto* const near = lookup.add_flag(
@@ -255,27 +261,31 @@ void add_service_commands(CLI::App& program, Invocation& invocation) {
       ->type_name("MEMBER")
       ->excludes(near);
 
-  auto& watch = add_command(family, "watch", "Follow the changes of a service's instances");
+  auto& watch =
+      terminal::add_command(family, "watch", "Follow the changes of a service's instances");
   add_wanted(watch, prepare_service(watch, invocation, run_watch));
 
-  auto& offer = add_command(family, "register", "Register a service with the agent, or change it");
+  auto& offer =
+      terminal::add_command(family, "register", "Register a service with the agent, or change it");
   auto& offered = on_run<ServiceOptions>(offer, invocation, run_register);
   add_offer_flags(offer, offered);
   add_agent_flags(offer, offered.agent);
   offer.footer("Example: rollcall service register web --port 8080 --check http:///healthz");
 
-  auto& word = add_command(family, "report", "Report the health of a service that has no check");
+  auto& word =
+      terminal::add_command(family, "report", "Report the health of a service that has no check");
   auto& reported = prepare_service(word, invocation, run_report);
   add_own_id(word, reported);
   word.add_option("health", reported.health, "passing, warning or critical")
       ->required()
-      ->check(one_of({"passing", "warning", "critical"}))
+      ->check(terminal::one_of({"passing", "warning", "critical"}))
       ->type_name("HEALTH");
   word.add_option("--note", reported.note, "The reason, in a few words")->type_name("TEXT");
 
   add_drain_commands(family, invocation);
 
-  auto& withdrawal = add_command(family, "deregister", "Deregister a service from the agent");
+  auto& withdrawal =
+      terminal::add_command(family, "deregister", "Deregister a service from the agent");
   add_own_id(withdrawal, prepare_service(withdrawal, invocation, run_deregister));
 }
 

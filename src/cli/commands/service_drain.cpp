@@ -24,12 +24,12 @@ struct DrainOptions {
   }
 };
 
-Outcome<ExitCode> unclear_drain(const std::string& what) {
-  return bad_usage(what, "it needs either a service's id or --all",
-                   "'rollcall service lookup NAME --all' shows the ids");
+terminal::Outcome<terminal::ExitCode> unclear_drain(const std::string& what) {
+  return terminal::bad_usage(what, "it needs either a service's id or --all",
+                             "'rollcall service lookup NAME --all' shows the ids");
 }
 
-Outcome<ExitCode> run_drain(const DrainOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_drain(const DrainOptions& options) {
   const std::string what = "service drain";
   if (options.is_all != options.id.empty()) return unclear_drain(what);
   const api::DrainRequest body{options.reason};
@@ -39,7 +39,7 @@ Outcome<ExitCode> run_drain(const DrainOptions& options) {
   return present_line(options.agent, answer, "drained " + options.subject());
 }
 
-Outcome<ExitCode> run_undrain(const DrainOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_undrain(const DrainOptions& options) {
   const std::string what = "service resume";
   if (options.is_all != options.id.empty()) return unclear_drain(what);
   const auto answer = options.is_all
@@ -54,17 +54,17 @@ void print_drains(const api::DrainList& list) {
     std::cout << "nothing is drained at this member\n";
     return;
   }
-  Table table({{"ID"}, {"REGISTERED"}, {"EXPIRES"}, {"REASON"}});
+  terminal::Table table({{"ID"}, {"REGISTERED"}, {"EXPIRES"}, {"REASON"}});
   for (const DrainInForce& one : list.drains) {
     const std::string registered = one.expires ? "no" : "yes";
     table.add({one.id.empty() ? "(whole member)" : printable(one.id),
                one.id.empty() ? "-" : registered, one.expires ? time_text(*one.expires) : "never",
                printable(one.reason)});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
 }
 
-Outcome<ExitCode> run_drains(const DrainOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_drains(const DrainOptions& options) {
   return present(options.agent, ask(options.agent, "service drains", api::list_drains),
                  print_drains);
 }
@@ -78,17 +78,20 @@ void add_drain_flags(CLI::App& command, DrainOptions& options, const char* all) 
 
 }  // namespace
 
-void add_drain_commands(CLI::App& family, Invocation& invocation) {
-  auto& drain = add_command(family, "drain", "Take a service or this member out of lookups");
+void add_drain_commands(CLI::App& family, terminal::Invocation& invocation) {
+  auto& drain =
+      terminal::add_command(family, "drain", "Take a service or this member out of lookups");
   auto& options = on_run<DrainOptions>(drain, invocation, run_drain);
   drain.add_option("--reason", options.reason, "Why, in a few words")->type_name("TEXT");
   add_drain_flags(drain, options, "The whole member, with services that are registered later");
 
-  auto& resume = add_command(family, "resume", "End the drain of a service or of this member");
+  auto& resume =
+      terminal::add_command(family, "resume", "End the drain of a service or of this member");
   add_drain_flags(resume, on_run<DrainOptions>(resume, invocation, run_undrain),
                   "End 'drain --all'; drains of single services stay");
 
-  auto& list = add_command(family, "drains", "List this member's drains, also of absent services");
+  auto& list =
+      terminal::add_command(family, "drains", "List this member's drains, also of absent services");
   add_agent_flags(list, on_run<DrainOptions>(list, invocation, run_drains).agent);
 }
 

@@ -29,7 +29,7 @@ Instances instances_in(const api::Instances& answer) {
 }
 
 void print_differences(const Instances& before, const Instances& now) {
-  const std::string time = clock_text(std::chrono::system_clock::now());
+  const std::string time = terminal::clock_text(std::chrono::system_clock::now());
   const auto print = [&time](char sign, const std::string& where, const std::string& how) {
     std::cout << time << "  " << sign << " " << where << (how.empty() ? "" : "  ") << how << '\n';
   };
@@ -54,7 +54,8 @@ std::string endpoint_text(const api::Instance& instance) {
   return (host.contains(':') ? "[" + host + "]" : host) + ":" + std::to_string(instance.port);
 }
 
-Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& target) {
+terminal::Outcome<terminal::ExitCode> watch_service(const AgentOptions& agent,
+                                                    const std::string& target) {
   Instances before;
   bool is_first = true;
   const auto show = [&before, &is_first, as_json = agent.json](const std::string& data) {
@@ -63,7 +64,8 @@ Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& ta
     } else {
       Instances now = instances_in(api::answer_or_default<api::Instances>(data));
       if (std::exchange(is_first, false) && now.empty()) {
-        std::cout << clock_text(std::chrono::system_clock::now()) << "  no usable instance yet\n";
+        std::cout << terminal::clock_text(std::chrono::system_clock::now())
+                  << "  no usable instance yet\n";
       }
       print_differences(before, now);
       before = std::move(now);

@@ -15,6 +15,7 @@ std::string endpoint_text(const api::Instance& instance);
 /// Prints what has come, gone or changed among the instances of a service, until the reader of
 /// stdout has gone; with --json each list as the agent sends it. `target` is the path of the
 /// stream.
-Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& target);
+terminal::Outcome<terminal::ExitCode> watch_service(const AgentOptions& agent,
+                                                    const std::string& target);
 
 }  // namespace rollcall::cli

@@ -38,7 +38,7 @@ void add_change_flags(CLI::App& command, ChangeOptions& options) {
   command
       .add_option("--scope", options.scope,
                   "Apply the change to all members, or to this agent only")
-      ->check(one_of({"cluster", "local"}))
+      ->check(terminal::one_of({"cluster", "local"}))
       ->type_name("cluster|local")
       ->capture_default_str();
   command

@@ -11,7 +11,8 @@ namespace {
 
 /// A command that shows one object of the agent as it is.
 template <class T>
-void add_reading(CLI::App& command, Invocation& invocation, const api::Operation<T>& operation) {
+void add_reading(CLI::App& command, terminal::Invocation& invocation,
+                 const api::Operation<T>& operation) {
   auto& options =
       on_run<AgentOptions>(command, invocation, [&command, operation](const AgentOptions& agent) {
         return present_properties(agent, ask(agent, command.get_name(), operation));
@@ -21,12 +22,12 @@ void add_reading(CLI::App& command, Invocation& invocation, const api::Operation
 
 }  // namespace
 
-void add_status_commands(CLI::App& program, Invocation& invocation) {
-  add_reading(add_command(program, "status", "Show how the agent itself is doing"), invocation,
-              api::get_status);
-  add_reading(
-      add_command(program, "protocol", "Show the failure detector and suspicion settings in use"),
-      invocation, api::get_protocol);
+void add_status_commands(CLI::App& program, terminal::Invocation& invocation) {
+  add_reading(terminal::add_command(program, "status", "Show how the agent itself is doing"),
+              invocation, api::get_status);
+  add_reading(terminal::add_command(program, "protocol",
+                                    "Show the failure detector and suspicion settings in use"),
+              invocation, api::get_protocol);
 }
 
 }  // namespace rollcall::cli

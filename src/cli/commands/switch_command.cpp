@@ -30,7 +30,7 @@ void print_protocol(const api::Protocol& protocol) {
             << version_text(protocol.stamp) << '\n';
 }
 
-Outcome<ExitCode> run_switch(const SwitchOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_switch(const SwitchOptions& options) {
   const AgentOptions& agent = options.terms.agent;
   const auto request = change_request(options.terms, options.change);
   return present(agent, ask(agent, "switch", api::change_protocol, request), print_protocol);
@@ -38,18 +38,18 @@ Outcome<ExitCode> run_switch(const SwitchOptions& options) {
 
 }  // namespace
 
-void add_switch_command(CLI::App& program, Invocation& invocation) {
-  auto& command = add_command(program, "switch",
-                              "Change the failure detector or suspicion of the running cluster");
+void add_switch_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& command = terminal::add_command(
+      program, "switch", "Change the failure detector or suspicion of the running cluster");
   auto& options = on_run<SwitchOptions>(command, invocation, run_switch);
   command.add_option("detector", options.change.detector, "How failures are detected from now on")
       ->required()
-      ->check(one_of({"pingack", "gossip", "ping", "swim", "heartbeat"}))
+      ->check(terminal::one_of({"pingack", "gossip", "ping", "swim", "heartbeat"}))
       ->type_name("pingack|gossip");
   command
       .add_option("--suspicion", options.change.suspicion,
                   "Whether a silent member is suspected first; default: unchanged")
-      ->check(one_of({"enabled", "disabled"}))
+      ->check(terminal::one_of({"enabled", "disabled"}))
       ->type_name("enabled|disabled");
   command
       .add_option("--suspicion-time", options.change.suspicion_time,

@@ -19,7 +19,7 @@ struct TagsOptions {
   std::vector<std::string> deleted;
 };
 
-Outcome<ExitCode> run_tags(const TagsOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_tags(const TagsOptions& options) {
   const auto print = [](const auto& member) {
     for (const auto& [key, value] : member.tags) {
       std::cout << printable(key) << '=' << printable(value) << '\n';
@@ -39,11 +39,13 @@ Outcome<ExitCode> run_tags(const TagsOptions& options) {
 
 }  // namespace
 
-void add_tags_command(CLI::App& program, Invocation& invocation) {
-  auto& tags =
-      add_command(program, "tags", "Show the agent's tags, or change them until it restarts");
+void add_tags_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& tags = terminal::add_command(program, "tags",
+                                     "Show the agent's tags, or change them until it restarts");
   auto& options = on_run<TagsOptions>(tags, invocation, run_tags);
-  tags.add_option("tags,--set", options.pairs, "Tags to set")->check(check_pair)->type_name("K=V");
+  tags.add_option("tags,--set", options.pairs, "Tags to set")
+      ->check(terminal::check_pair)
+      ->type_name("K=V");
   tags.add_option("--delete", options.deleted, "A tag to remove; repeatable")
       ->allow_extra_args(false)
       ->type_name("KEY");

@@ -30,22 +30,23 @@ void print_views(const api::Views& answer, const ViewsOptions& options) {
   constexpr std::size_t usual_rows = 20;
   const std::size_t count = answer.views.size();
   const std::size_t rows = options.since ? count : std::min(count, usual_rows);
-  Table table({{"VIEW", Align::right},
-               {"CAUSE"},
-               {"LEADER"},
-               {"TERM", Align::right},
-               {"INDEX", Align::right},
-               {"MEMBERS"}});
+  terminal::Table table({{"VIEW", terminal::Align::right},
+                         {"CAUSE"},
+                         {"LEADER"},
+                         {"TERM", terminal::Align::right},
+                         {"INDEX", terminal::Align::right},
+                         {"MEMBERS"}});
   for (const auto& view : std::span(answer.views).last(rows)) {
     table.add({fmt::to_string(view->number), view->cause, view->leader, fmt::to_string(view->term),
                fmt::to_string(view->index), fmt::to_string(fmt::join(view->members, ", "))});
   }
-  std::cout << table.text(stdout_colours());
-  if (rows < count) remark("views", "only the latest views are shown; --since 0 lists them all");
+  std::cout << table.text(terminal::stdout_colours());
+  if (rows < count)
+    terminal::remark("views", "only the latest views are shown; --since 0 lists them all");
   tell_staleness(answer.freshness, "views");
 }
 
-Outcome<ExitCode> run_views(const ViewsOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_views(const ViewsOptions& options) {
   if (options.follow) {
     const auto target = client::target_of(api::list_views.pattern, {}, {{"follow", "true"}});
     return follow_views(options.agent, "views", target, options.since);
@@ -60,7 +61,7 @@ struct LeaderOptions : AgentOptions {
   std::string successor;
 };
 
-Outcome<ExitCode> run_leader(const LeaderOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_leader(const LeaderOptions& options) {
   if (!options.successor.empty()) {
     const auto answer = ask(options, "leader", api::set_leader, {.body = {options.successor}});
     return present_line(options, answer, options.successor + " leads the cluster");
@@ -70,21 +71,22 @@ Outcome<ExitCode> run_leader(const LeaderOptions& options) {
 
 }  // namespace
 
-void add_view_commands(CLI::App& program, Invocation& invocation) {
-  auto& views = add_command(program, "views", "Show the agreed views of the cluster's members");
+void add_view_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& views =
+      terminal::add_command(program, "views", "Show the agreed views of the cluster's members");
   auto& options = on_run<ViewsOptions>(views, invocation, run_views);
   views.add_option("--since", options.since, "All those after this view, instead of the latest 20")
-      ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
+      ->check(terminal::whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("VIEW");
   views.add_flag("--follow", options.follow,
                  "Keep following new views, starting from --since or from the current one");
   add_agent_flags(views, options.agent);
 
-  auto& leader = add_command(program, "leader",
-                             "Show which member leads the cluster, or hand leadership over");
+  auto& leader = terminal::add_command(
+      program, "leader", "Show which member leads the cluster, or hand leadership over");
   auto& leader_options = on_run<LeaderOptions>(leader, invocation, run_leader);
   leader.add_option("--transfer-to", leader_options.successor, "Make this member the leader")
-      ->check(check_name)
+      ->check(terminal::check_name)
       ->type_name("NAME");
   add_agent_flags(leader, leader_options);
 }

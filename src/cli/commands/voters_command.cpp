@@ -32,18 +32,20 @@ void print_voters(const api::Agreement& agreement, const api::MemberList& list) 
   const AgreementStatus log = agreement.state.value_or(AgreementStatus());
   const auto& voters = log.voters;
   const auto& in_memory = log.voters_in_memory;
-  Table table({{"MEMBER"}, {"STATE"}, {"ROLE"}, {"STORAGE"}});
+  terminal::Table table({{"MEMBER"}, {"STATE"}, {"ROLE"}, {"STORAGE"}});
   const auto state_of = [&list](const std::string& name) {
     const auto member =
         std::ranges::find_if(list.members, [&name](const auto& one) { return one->name == name; });
-    if (member == list.members.end()) return Cell("unknown", Paint::yellow);
+    if (member == list.members.end()) return terminal::Cell("unknown", terminal::Paint::yellow);
     const MemberState state = (*member)->state;
-    return Cell(std::string(to_text(state)),
-                state == MemberState::alive ? Paint::green : Paint::yellow);
+    return terminal::Cell(std::string(to_text(state)), state == MemberState::alive
+                                                           ? terminal::Paint::green
+                                                           : terminal::Paint::yellow);
   };
   for (const std::string& name : voters) {
     if (std::ranges::count(log.voters_without_data, name) > 0) {
-      table.add({printable(name), state_of(name), "cannot vote", Cell("lost", Paint::red)});
+      table.add({printable(name), state_of(name), "cannot vote",
+                 terminal::Cell("lost", terminal::Paint::red)});
       continue;
     }
     const bool on_disk = std::ranges::find(in_memory, name) == in_memory.end();
@@ -53,7 +55,7 @@ void print_voters(const api::Agreement& agreement, const api::MemberList& list) 
   for (const std::string& name : log.learners) {
     table.add({printable(name), state_of(name), "learner", ""});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
   if (2 * in_memory.size() > voters.size()) {
     std::cout << "the Raft log is lost when "
               << (voters.size() == 1 ? "this voter stops" : "most voters stop at the same time")
@@ -71,7 +73,7 @@ void print_voters(const api::Agreement& agreement, const api::MemberList& list) 
   }
 }
 
-Outcome<ExitCode> run_voters(const VotersOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_voters(const VotersOptions& options) {
   if (options.wanted > 0) {
     const auto answer = ask(options.agent, "voters", api::set_voters, {.body = {options.wanted}});
     return present_line(options.agent, answer,
@@ -82,12 +84,12 @@ Outcome<ExitCode> run_voters(const VotersOptions& options) {
   if (options.agent.json) {
     auto fields = api::answer_or_default<std::map<std::string, api::RawJson>>(status->body);
     print_body(fields["agreement"].text);
-    return ExitCode::done;
+    return terminal::ExitCode::done;
   }
   const auto members = ask(options.agent, "voters", api::list_members);
   if (!members) return std::unexpected(members.error());
   print_voters(status->agreement, *members);
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 std::string check_voters(const std::string& text) {
@@ -97,9 +99,9 @@ std::string check_voters(const std::string& text) {
 
 }  // namespace
 
-void add_voters_command(CLI::App& program, Invocation& invocation) {
-  auto& voters =
-      add_command(program, "voters", "Show which members vote on the Raft log, or set how many do");
+void add_voters_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& voters = terminal::add_command(
+      program, "voters", "Show which members vote on the Raft log, or set how many do");
   auto& options = on_run<VotersOptions>(voters, invocation, run_voters);
   voters.add_option("count", options.wanted, "The new number of voters")
       ->check(check_voters)

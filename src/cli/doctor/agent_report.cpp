@@ -170,7 +170,7 @@ void ask_for_outlooks(const AgentOptions& options, AgentFacts& agent) {
 
 }  // namespace
 
-Outcome<AgentReport> ask_agent(const AgentOptions& options) {
+terminal::Outcome<AgentReport> ask_agent(const AgentOptions& options) {
   const auto status = ask(options, "doctor", api::get_status);
   if (!status) return std::unexpected(status.error());
   const auto config = ask(options, "doctor", api::get_config);

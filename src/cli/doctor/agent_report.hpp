@@ -17,6 +17,6 @@ struct AgentReport {
 /// takes a second or two, and up to outlook_time if a member does not answer.
 ///
 /// Errors: as ask().
-Outcome<AgentReport> ask_agent(const AgentOptions& options);
+terminal::Outcome<AgentReport> ask_agent(const AgentOptions& options);
 
 }  // namespace rollcall::cli::doctor

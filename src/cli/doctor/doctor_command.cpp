@@ -42,7 +42,7 @@ struct Options {
 // --- Looking -------------------------------------------------------------------------------------
 
 /// The configuration that an agent with these flags would have; nothing if there are none.
-Outcome<std::optional<agent::Config>> config_of(const Options& options) {
+terminal::Outcome<std::optional<agent::Config>> config_of(const Options& options) {
   if (options.flags.empty()) return std::nullopt;
   std::vector<std::string> flags = options.flags;
   if (options.has_http) flags.insert(flags.end(), {"--http", options.agent.http});
@@ -116,7 +116,7 @@ void look_at_machine(DoctorFacts& facts, const std::string& address, const std::
   facts.data = look_at_directory(data, agent_credentials(data, runs));
 }
 
-Outcome<DoctorFacts> look(Options options) {
+terminal::Outcome<DoctorFacts> look(Options options) {
   const auto config = config_of(options);
   if (!config) return std::unexpected(config.error());
   if (*config && !options.has_http && !(*config)->settings.http.empty()) {
@@ -130,19 +130,20 @@ Outcome<DoctorFacts> look(Options options) {
     look_at_machine(facts, facts.agent->address, report->data_directory);
     return facts;
   }
-  const Failure& failure = report.error();
-  if (failure.code == ExitCode::usage) return std::unexpected(failure);
+  const terminal::Failure& failure = report.error();
+  if (failure.code == terminal::ExitCode::usage) return std::unexpected(failure);
   if (failure.agent_code == "outside-prefix") {
-    return refused("doctor", "this token is limited to prefixes, so it cannot examine the agent",
-                   "use a token without prefixes");
+    return terminal::refused("doctor",
+                             "this token is limited to prefixes, so it cannot examine the agent",
+                             "use a token without prefixes");
   }
-  if (*config && failure.code == ExitCode::no_agent && !failure.answers) {
+  if (*config && failure.code == terminal::ExitCode::no_agent && !failure.answers) {
     facts.start = look_at_start(**config);
     look_at_machine(facts, facts.start->address, (*config)->settings.data_dir);
   } else {
     facts.agent_trouble = failure.why;
     facts.agent_todo = failure.todo;
-    facts.agent_refuses = failure.code == ExitCode::refused || failure.answers;
+    facts.agent_refuses = failure.code == terminal::ExitCode::refused || failure.answers;
     facts.clock_synchronised = is_clock_synchronised();
     facts.lacks_pidfd = !os::open_pidfd(::getpid()).is_open();
   }
@@ -151,22 +152,22 @@ Outcome<DoctorFacts> look(Options options) {
 
 // --- Telling -------------------------------------------------------------------------------------
 
-Paint paint_of(Verdict verdict) {
-  if (verdict == Verdict::ok) return Paint::green;
-  return verdict == Verdict::warning ? Paint::yellow : Paint::red;
+terminal::Paint paint_of(Verdict verdict) {
+  if (verdict == Verdict::ok) return terminal::Paint::green;
+  return verdict == Verdict::warning ? terminal::Paint::yellow : terminal::Paint::red;
 }
 
 void print_findings(const std::vector<Finding>& findings) {
-  const Colours colours = stdout_colours();
-  Table table({{"RESULT"}, {"CHECK"}, {"FOUND"}});
+  const terminal::Colours colours = terminal::stdout_colours();
+  terminal::Table table({{"RESULT"}, {"CHECK"}, {"FOUND"}});
   for (const Finding& finding : findings) {
-    table.add({Cell(std::string(to_text(finding.verdict)), paint_of(finding.verdict)),
+    table.add({terminal::Cell(std::string(to_text(finding.verdict)), paint_of(finding.verdict)),
                finding.check, finding.text});
   }
   std::cout << table.text(colours);
   for (const Finding& finding : findings) {
     if (finding.advice.empty()) continue;
-    std::cout << '\n' << painted(finding.check, Paint::bold, colours) << '\n';
+    std::cout << '\n' << terminal::painted(finding.check, terminal::Paint::bold, colours) << '\n';
     for (const Advice& advice : finding.advice) {
       std::cout << "  " << printable(advice.what) << (advice.command.empty() ? "" : ":") << '\n';
       if (!advice.command.empty()) std::cout << "    " << printable(advice.command) << '\n';
@@ -175,10 +176,10 @@ void print_findings(const std::vector<Finding>& findings) {
 }
 
 /// {"result","checks":[{"check","result","found","advice":[{"what","command"}]}]}
-Json findings_json(const std::vector<Finding>& findings, Verdict worst) {
-  Json checks = Json::array();
+terminal::Json findings_json(const std::vector<Finding>& findings, Verdict worst) {
+  terminal::Json checks = terminal::Json::array();
   for (const Finding& finding : findings) {
-    Json advice = Json::array();
+    terminal::Json advice = terminal::Json::array();
     for (const Advice& one : finding.advice) {
       advice.push_back({{"what", one.what}, {"command", one.command}});
     }
@@ -190,17 +191,17 @@ Json findings_json(const std::vector<Finding>& findings, Verdict worst) {
   return {{"result", to_text(worst)}, {"checks", std::move(checks)}};
 }
 
-Outcome<ExitCode> run(const Options& options) {
+terminal::Outcome<terminal::ExitCode> run(const Options& options) {
   const auto facts = look(options);
   if (!facts) return std::unexpected(facts.error());
   const std::vector<Finding> findings = judge(*facts);
   const Verdict worst = std::ranges::max(findings, {}, &Finding::verdict).verdict;
   if (options.agent.json) {
-    print_json(findings_json(findings, worst));
+    terminal::print_json(findings_json(findings, worst));
   } else {
     print_findings(findings);
   }
-  return worst == Verdict::wrong ? ExitCode::refused : ExitCode::done;
+  return worst == Verdict::wrong ? terminal::ExitCode::refused : terminal::ExitCode::done;
 }
 
 }  // namespace
@@ -208,9 +209,9 @@ Outcome<ExitCode> run(const Options& options) {
 
 namespace rollcall::cli {
 
-void add_doctor_command(CLI::App& program, Invocation& invocation) {
-  auto& command = add_command(program, "doctor",
-                              "Check this machine and its agent, and say how to fix problems");
+void add_doctor_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& command = terminal::add_command(
+      program, "doctor", "Check this machine and its agent, and say how to fix problems");
   auto& options =
       on_run<doctor::Options>(command, invocation, doctor::run, [&command](doctor::Options& given) {
         given.flags = command.remaining();

@@ -243,7 +243,7 @@ Finding judge_clocks(const DoctorFacts& facts) {
     finding.verdict = Verdict::warning;
     finding.text =
         (is_this_one ? "the clock of this machine" : "the clock of " + first_few(apart, "more")) +
-        " differs from the others by " + age_text(most);
+        " differs from the others by " + terminal::age_text(most);
     finding.advice.push_back({"synchronise the clock over the network " +
                                   (is_this_one ? "here" : "on " + first_few(apart, "more")),
                               "timedatectl set-ntp true"});

@@ -19,40 +19,43 @@ struct IdentityOptions {
   std::string authority;
 };
 
-Outcome<ExitCode> create_identity(const IdentityOptions& options) {
+terminal::Outcome<terminal::ExitCode> create_identity(const IdentityOptions& options) {
   constexpr std::size_t bytes_max = 65'536;
   auto text = options.authority == "-" ? documents::read_text(std::cin, bytes_max)
                                        : documents::read_text(options.authority, bytes_max);
   if (!text) {
-    return refused("identity create", options.authority + " " + text.error(),
-                   "if the cluster has no CA yet, 'rollcall identity authority > FILE' makes one");
+    return terminal::refused(
+        "identity create", options.authority + " " + text.error(),
+        "if the cluster has no CA yet, 'rollcall identity authority > FILE' makes one");
   }
   const auto identity = seal::new_identity(*text, options.cluster, options.name);
   seal::wipe(*text);
   if (!identity) {
-    return bad_usage("identity create", options.authority + ": " + identity.error());
+    return terminal::bad_usage("identity create", options.authority + ": " + identity.error());
   }
   std::cout << *identity;
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 }  // namespace
 
-void add_identity_command(CLI::App& program, Invocation& invocation) {
-  auto& family = add_command(program, "identity", "Create identities for the members of a cluster");
+void add_identity_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& family =
+      terminal::add_command(program, "identity", "Create identities for the members of a cluster");
   family.require_subcommand(1);
-  auto& authority = add_command(family, "authority", "Print a new CA, which creates identities");
+  auto& authority =
+      terminal::add_command(family, "authority", "Print a new CA, which creates identities");
   authority.footer(
       "Create one per cluster, and keep it off the members' machines:\n"
       "  (umask 077; rollcall identity authority > authority.key)");
-  print_on_run(authority, invocation, seal::new_authority);
+  terminal::print_on_run(authority, invocation, seal::new_authority);
 
-  auto& create = add_command(family, "create", "Print a new identity for one member");
+  auto& create = terminal::add_command(family, "create", "Print a new identity for one member");
   auto& options = on_run<IdentityOptions>(create, invocation, create_identity);
   create.add_option("name", options.name, "The member's name")
       ->required()
       ->type_name("NAME")
-      ->check(check_name);
+      ->check(terminal::check_name);
   create
       .add_option("--authority-file", options.authority,
                   "The CA from 'rollcall identity authority'; - is standard input")
@@ -60,7 +63,7 @@ void add_identity_command(CLI::App& program, Invocation& invocation) {
       ->type_name("FILE");
   create.add_option("--cluster", options.cluster, "The member's cluster")
       ->type_name("NAME")
-      ->check(check_name)
+      ->check(terminal::check_name)
       ->capture_default_str();
   create.footer(
       "Put it on that member's machine only:\n"

@@ -55,7 +55,7 @@ struct InitOptions {
 // --- What the machine shall be -------------------------------------------------------------------
 
 /// Checked as an agent would check them.
-Outcome<agent::Config> config_of(const InitOptions& options, const MachinePaths& paths) {
+terminal::Outcome<agent::Config> config_of(const InitOptions& options, const MachinePaths& paths) {
   std::vector<std::string> flags = {"--data-dir", std::filesystem::absolute(options.data_directory),
                                     "--token-file", paths.tokens};
   for (const auto& [flag, value] : {std::pair{"--name", &options.name},
@@ -117,12 +117,12 @@ std::string ask_for_key() {
 }
 
 /// The key of a cluster that there is, or a new one.
-Outcome<std::string> key_for(const InitOptions& options, const std::string& cluster) {
+terminal::Outcome<std::string> key_for(const InitOptions& options, const std::string& cluster) {
   if (options.join.empty() && options.key_file.empty()) return seal::new_key() + "\n";
   std::string text;
   if (!options.key_file.empty() && options.key_file != "-") {
     std::ifstream file(options.key_file, std::ios::binary);
-    if (!file) return refused("init", "cannot read " + options.key_file);
+    if (!file) return terminal::refused("init", "cannot read " + options.key_file);
     text = read_all(file);
   } else {
     text = ::isatty(STDIN_FILENO) != 0 ? ask_for_key() : read_all(std::cin);
@@ -130,7 +130,7 @@ Outcome<std::string> key_for(const InitOptions& options, const std::string& clus
   const bool is_empty = text.find_first_not_of(" \t\r\n") == std::string::npos;
   const auto keys = seal::KeyRing::parse(text, cluster);
   if (!keys) {
-    return refused(
+    return terminal::refused(
         "init", is_empty ? "the cluster's key is missing" : "the cluster's key: " + keys.error(),
         "on the first machine, 'cat /etc/rollcall/cluster.key' shows it; paste it at the prompt, "
         "pipe it into this command, or name a file that contains it with --key-file");
@@ -191,11 +191,11 @@ void tell_next(const InitOptions& options, const MachinePaths& paths, const std:
 
 // --- The command ---------------------------------------------------------------------------------
 
-Outcome<void> make_data_directory(const std::string& path) {
+terminal::Outcome<void> make_data_directory(const std::string& path) {
   const std::error_code error = os::create_directories_durably(path, 0700);
   if (!error && ::access(path.c_str(), W_OK) == 0) return {};
-  return refused("init", "cannot write to " + path,
-                 "run this as root, or choose a directory that you own with --data-dir");
+  return terminal::refused("init", "cannot write to " + path,
+                           "run this as root, or choose a directory that you own with --data-dir");
 }
 
 /// All but the key, which stands last and empty. The operator's token is kept for its owner, and
@@ -241,7 +241,7 @@ void let_read(const MachinePaths& paths) {
   add(paths.tokens, read);
 }
 
-Outcome<ExitCode> run_init(const InitOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_init(const InitOptions& options) {
   const MachinePaths paths(std::filesystem::absolute(options.directory).lexically_normal());
   auto config = config_of(options, paths);
   if (!config) return std::unexpected(config.error());
@@ -249,7 +249,7 @@ Outcome<ExitCode> run_init(const InitOptions& options) {
     config->settings.bind = "[::]:" + std::to_string(default_member_port);
   }
   const auto address = agent::own_address(*config);
-  if (!address) return refused("init", address.error());
+  if (!address) return terminal::refused("init", address.error());
   const auto user = machine_user(options.user);
   if (!user) return std::unexpected(user.error());
   config->settings.key_file = paths.key;
@@ -281,14 +281,14 @@ Outcome<ExitCode> run_init(const InitOptions& options) {
     if (!given) return std::unexpected(given.error());
   }
   tell_next(options, paths, *address, *user);
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 }  // namespace
 
-void add_init_command(CLI::App& program, Invocation& invocation) {
-  auto& command =
-      add_command(program, "init", "Prepare this machine to start or join an encrypted cluster");
+void add_init_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& command = terminal::add_command(
+      program, "init", "Prepare this machine to start or join an encrypted cluster");
   auto& options = on_run<InitOptions>(command, invocation, run_init);
   command.add_option("--dir", options.directory, "Directory for the configuration files")
       ->type_name("DIR")

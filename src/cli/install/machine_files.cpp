@@ -27,10 +27,10 @@ std::string yaml_text(const std::string& value) {
   if (begins_plainly && !is_word && value.back() != ':' && std::ranges::all_of(value, is_plain)) {
     return value;
   }
-  return Json(value).dump();
+  return terminal::Json(value).dump();
 }
 
-Failure cannot_write(const std::filesystem::path& path, const std::string& why) {
+terminal::Failure cannot_write(const std::filesystem::path& path, const std::string& why) {
   return {.what = "init",
           .why = "cannot write " + path.string() + ": " + why,
           .todo = "run this as root, or choose directories that you own with --dir and --data-dir"};
@@ -71,7 +71,7 @@ std::string config_text(const schema::Settings& settings) {
   return text;
 }
 
-Outcome<void> check_free(const std::vector<NewFile>& files) {
+terminal::Outcome<void> check_free(const std::vector<NewFile>& files) {
   std::string found;
   for (const NewFile& file : files) {
     std::error_code ignored;
@@ -79,13 +79,13 @@ Outcome<void> check_free(const std::vector<NewFile>& files) {
     found += (found.empty() ? "" : ", ") + file.path.string();
   }
   if (!found.empty()) {
-    return refused("init", "nothing was written, because there already is " + found,
-                   "use what is there, move it away, or choose another --dir");
+    return terminal::refused("init", "nothing was written, because there already is " + found,
+                             "use what is there, move it away, or choose another --dir");
   }
   return {};
 }
 
-Outcome<void> write_new_files(const std::vector<NewFile>& files) {
+terminal::Outcome<void> write_new_files(const std::vector<NewFile>& files) {
   for (std::size_t i = 0; i < files.size(); ++i) {
     std::error_code error = os::create_directories_durably(files[i].path.parent_path());
     const mode_t mode = files[i].is_secret ? 0600 : 0644;

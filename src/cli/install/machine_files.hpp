@@ -38,8 +38,8 @@ struct NewFile {
 };
 
 /// Refuses where one of them is there already.
-Outcome<void> check_free(const std::vector<NewFile>& files);
+terminal::Outcome<void> check_free(const std::vector<NewFile>& files);
 /// Writes all of them, or none. Never writes over a file that is there.
-Outcome<void> write_new_files(const std::vector<NewFile>& files);
+terminal::Outcome<void> write_new_files(const std::vector<NewFile>& files);
 
 }  // namespace rollcall::cli

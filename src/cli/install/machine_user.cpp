@@ -20,13 +20,13 @@ namespace {
 
 constexpr const char* packaged_user = "rollcall";
 
-Failure not_handed_over(const std::filesystem::path& path, const std::string& why) {
+terminal::Failure not_handed_over(const std::filesystem::path& path, const std::string& why) {
   return {.what = "init",
           .why = "cannot give " + path.string() + " to the agent's user: " + why,
           .todo = "run this as root"};
 }
 
-Outcome<void> give(const std::filesystem::path& path, const MachineUser& user) {
+terminal::Outcome<void> give(const std::filesystem::path& path, const MachineUser& user) {
   const std::error_code error = ::lchown(path.c_str(), user.id, user.group) == 0
                                     ? os::sync_path(path)
                                     : std::error_code(errno, std::generic_category());
@@ -35,7 +35,7 @@ Outcome<void> give(const std::filesystem::path& path, const MachineUser& user) {
 }
 
 /// The key in a directory of the user's, with a link in its place.
-Outcome<void> move_key(const std::filesystem::path& key, const MachineUser& user) {
+terminal::Outcome<void> move_key(const std::filesystem::path& key, const MachineUser& user) {
   const std::filesystem::path own = own_key_path(key);
   std::error_code error = os::create_directories_durably(own.parent_path());
   if (!error) {
@@ -53,21 +53,21 @@ Outcome<void> move_key(const std::filesystem::path& key, const MachineUser& user
 
 }  // namespace
 
-Outcome<std::optional<MachineUser>> machine_user(const std::string& name) {
+terminal::Outcome<std::optional<MachineUser>> machine_user(const std::string& name) {
   if (name.empty() && ::geteuid() != 0) return std::nullopt;
   // The only thread of this program.
   const passwd* const found =  // NOLINT(concurrency-mt-unsafe)
       ::getpwnam(name.empty() ? packaged_user : name.c_str());
   if (found != nullptr && ::geteuid() != 0 && found->pw_uid != ::geteuid()) {
-    return refused("init", "--user: only root can prepare an agent of another user",
-                   "run this as root, or leave out --user");
+    return terminal::refused("init", "--user: only root can prepare an agent of another user",
+                             "run this as root, or leave out --user");
   }
   if (found != nullptr) return MachineUser{found->pw_name, found->pw_uid, found->pw_gid};
   if (name.empty()) return std::nullopt;
-  return refused("init", "--user: this machine has no user " + name,
-                 "create it with 'useradd --system --home-dir /var/lib/rollcall --shell "
-                 "/usr/sbin/nologin " +
-                     name + "'");
+  return terminal::refused("init", "--user: this machine has no user " + name,
+                           "create it with 'useradd --system --home-dir /var/lib/rollcall --shell "
+                           "/usr/sbin/nologin " +
+                               name + "'");
 }
 
 bool is_denied(const MachineUser& user, const std::filesystem::path& file) {
@@ -88,8 +88,9 @@ std::filesystem::path own_key_path(const std::filesystem::path& key) {
   return key.parent_path() / "keys" / key.filename();
 }
 
-Outcome<void> hand_over(const std::filesystem::path& key,
-                        const std::filesystem::path& data_directory, const MachineUser& user) {
+terminal::Outcome<void> hand_over(const std::filesystem::path& key,
+                                  const std::filesystem::path& data_directory,
+                                  const MachineUser& user) {
   if (auto moved = move_key(key, user); !moved) return moved;
   return give(data_directory, user);
 }

@@ -21,7 +21,7 @@ struct MachineUser {
 
 /// The account of that name. An empty name: the one that the Debian package makes, if root asks and
 /// it is there; nothing otherwise, and the agent runs as whoever starts it.
-Outcome<std::optional<MachineUser>> machine_user(const std::string& name);
+terminal::Outcome<std::optional<MachineUser>> machine_user(const std::string& name);
 
 /// Whether the system denies this user to read the file. Only root can find that out.
 bool is_denied(const MachineUser& user, const std::filesystem::path& file);
@@ -34,8 +34,9 @@ std::filesystem::path own_key_path(const std::filesystem::path& key);
 /// stays reachable by its old name.
 ///
 /// Errors: some of it may be done; doing it again is harmless.
-Outcome<void> hand_over(const std::filesystem::path& key,
-                        const std::filesystem::path& data_directory, const MachineUser& user);
+terminal::Outcome<void> hand_over(const std::filesystem::path& key,
+                                  const std::filesystem::path& data_directory,
+                                  const MachineUser& user);
 
 /// Gives the agent's files in a data directory to its owner, after root has written some of them.
 void give_to_owner(const std::filesystem::path& data_directory);

@@ -72,8 +72,9 @@ CandidateOptions candidate_options(const GroupPlace& place) {
           .limit = place.spec.limit};
 }
 
-Outcome<ExitCode> start_failure(const LeadPlan& plan, int error) {
-  return refused(plan.place.what, std::string("cannot start a process: ") + std::strerror(error));
+terminal::Outcome<terminal::ExitCode> start_failure(const LeadPlan& plan, int error) {
+  return terminal::refused(plan.place.what,
+                           std::string("cannot start a process: ") + std::strerror(error));
 }
 
 class Leading {
@@ -86,17 +87,17 @@ class Leading {
         give_up_at_(plan.wait ? LeaseClock::now() + *plan.wait : LeaseClock::time_point::max()),
         memory_(plan.agent, plan.place.what, plan.place.group) {}
 
-  Outcome<ExitCode> run() {
+  terminal::Outcome<terminal::ExitCode> run() {
     if (auto ended = meet_agent()) return *ended;
     auto link = open_link(plan_.agent);
-    if (!link) return refused(plan_.place.what, link.error().message);
+    if (!link) return terminal::refused(plan_.place.what, link.error().message);
     link_ = *std::move(link);
     if (auto ended = await_turn()) return *ended;
     return run_command();
   }
 
  private:
-  using Ended = std::optional<Outcome<ExitCode>>;
+  using Ended = std::optional<terminal::Outcome<terminal::ExitCode>>;
   using Stage = lease::GuardPage::Stage;
 
   /// An agent that has answered comes back, but one that never did may have another address.
@@ -114,7 +115,8 @@ class Leading {
         run_before_ = *last ? (*last)->view : 0;
         break;
       }
-      if (!may_be_granted_later(last.error()) && last.error().code != ExitCode::no_agent) {
+      if (!may_be_granted_later(last.error()) &&
+          last.error().code != terminal::ExitCode::no_agent) {
         return std::unexpected(last.error());
       }
       remark_once(last.error().why + "; trying again");
@@ -131,11 +133,12 @@ class Leading {
       const auto last = memory_.last();
       if (last && *last && is_enough(**last)) {
         remark("not run again: " + (*last)->by + " ran it " +
-               age_text(std::chrono::system_clock::now() - (*last)->began) + " ago");
+               terminal::age_text(std::chrono::system_clock::now() - (*last)->began) + " ago");
         return code(0);
       }
       if (last && token_now() == token_) return std::nullopt;
-      if (!last && !may_be_granted_later(last.error()) && last.error().code != ExitCode::no_agent) {
+      if (!last && !may_be_granted_later(last.error()) &&
+          last.error().code != terminal::ExitCode::no_agent) {
         return std::unexpected(last.error());
       }
       if (auto ended = pause(LeaseClock::now() + LeaseTerms::claim_pause)) return ended;
@@ -155,7 +158,7 @@ class Leading {
         candidate_.reset();
         token_ = 0;
         auto next = link_->lead(candidate_options(plan_.place), {});
-        if (!next) return refused(plan_.place.what, next.error().message);
+        if (!next) return terminal::refused(plan_.place.what, next.error().message);
         candidate_ = *std::move(next);
       }
       const Candidate::Status status = candidate_->status();
@@ -186,7 +189,8 @@ class Leading {
                           error->code == ErrorCode::not_allowed || error->code == ErrorCode::denied;
     if (is_final && incarnation_ == 0) {
       const bool names_field = error->code == ErrorCode::invalid_option && !error->field.empty();
-      return refused(plan_.place.what, (names_field ? error->field + ": " : "") + error->message);
+      return terminal::refused(plan_.place.what,
+                               (names_field ? error->field + ": " : "") + error->message);
     }
     remark_once(error->message + (error->code == ErrorCode::name_in_use ? "" : "; trying again"));
     return std::nullopt;
@@ -210,12 +214,12 @@ class Leading {
     if (LeaseClock::now() < give_up_at_) return std::nullopt;
     const GroupPlace& place = plan_.place;
     const std::vector<std::string> names = holders();
-    return refused(place.what,
-                   place.id + " did not become " +
-                       (place.spec.limit > 1 ? "a holder" : "the leader") + " of " + place.group +
-                       " within --wait",
-                   names.empty() ? "'rollcall group members " + place.group + "' shows who leads"
-                                 : "it is held by " + first_few(names));
+    return terminal::refused(
+        place.what,
+        place.id + " did not become " + (place.spec.limit > 1 ? "a holder" : "the leader") +
+            " of " + place.group + " within --wait",
+        names.empty() ? "'rollcall group members " + place.group + "' shows who leads"
+                      : "it is held by " + first_few(names));
   }
 
   /// Empty if the agent is failing, because a read would then only delay the exit.
@@ -253,7 +257,7 @@ class Leading {
     return deadline_ = std::max(deadline_, leadership().until);
   }
 
-  Outcome<ExitCode> run_command() {
+  terminal::Outcome<terminal::ExitCode> run_command() {
     const WallTime began = std::chrono::system_clock::now();
     command_.set_incarnation(candidate_->status().incarnation);
     guard_.start({token_, kill_at()});
@@ -267,9 +271,10 @@ class Leading {
     const Stage stage = guard_.page().stage;
     if (stage == Stage::stopped && loss_.empty()) loss_ = lapse_text();
     if (!loss_.empty()) {
-      return std::unexpected(Failure{.code = static_cast<ExitCode>(leadership_lost),
-                                     .what = plan_.place.what,
-                                     .why = loss_ + ", so the command was ended"});
+      return std::unexpected(
+          terminal::Failure{.code = static_cast<terminal::ExitCode>(leadership_lost),
+                            .what = plan_.place.what,
+                            .why = loss_ + ", so the command was ended"});
     }
     const int status = guard_.page().status;
     if (plan_.once_for && stage == Stage::ended && status == 0) remember(began);
@@ -323,7 +328,7 @@ class Leading {
   /// shell lets both go on. Nobody renews the lease until then.
   void stop_with_command() {
     remark("stopped; the command is killed unless this process resumes within " +
-           age_text(term_at() - LeaseClock::now()));
+           terminal::age_text(term_at() - LeaseClock::now()));
     const auto before = std::signal(SIGTSTP, SIG_IGN);
     kill(0, SIGTSTP);  // the others of a pipeline
     std::signal(SIGTSTP, SIG_DFL);
@@ -342,7 +347,7 @@ class Leading {
       const auto kept = memory_.keep(run, *plan_.once_for);
       if (kept) return;
       const bool may_try =
-          may_be_granted_later(kept.error()) || kept.error().code == ExitCode::no_agent;
+          may_be_granted_later(kept.error()) || kept.error().code == terminal::ExitCode::no_agent;
       if (!may_try || token_now() != token_ ||
           next_signal(LeaseClock::now() + LeaseTerms::claim_pause)) {
         return remark("the command succeeded, but another machine may run it again: " +
@@ -351,8 +356,10 @@ class Leading {
     }
   }
 
-  static Outcome<ExitCode> code(int status) { return static_cast<ExitCode>(status); }
-  void remark(const std::string& text) const { cli::remark(plan_.place.what, text); }
+  static terminal::Outcome<terminal::ExitCode> code(int status) {
+    return static_cast<terminal::ExitCode>(status);
+  }
+  void remark(const std::string& text) const { terminal::remark(plan_.place.what, text); }
   void remark_once(const std::string& text) {
     if (std::exchange(last_remark_, text) != text) remark(text);
   }
@@ -379,7 +386,7 @@ class Leading {
 
 }  // namespace
 
-Outcome<ExitCode> lead(const LeadPlan& plan) {
+terminal::Outcome<terminal::ExitCode> lead(const LeadPlan& plan) {
   // Where the parent ignored it, the kernel would tell nobody how a child ended.
   std::signal(SIGCHLD, SIG_DFL);
   // A nudge may still come when nobody waits for it any more.

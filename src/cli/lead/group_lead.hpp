@@ -44,6 +44,6 @@ struct LeadPlan {
 /// where another run took its place.
 ///
 /// Threads: called before any other is started.
-Outcome<ExitCode> lead(const LeadPlan& plan);
+terminal::Outcome<terminal::ExitCode> lead(const LeadPlan& plan);
 
 }  // namespace rollcall::cli

@@ -35,7 +35,7 @@ struct LeadOptions {
   std::vector<std::string> command;
 };
 
-Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
+terminal::Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   ClientOptions client = options.client;
   if (client.id.empty()) client.id = client::default_candidate_id();
   const std::string key = std::string(auto_meta_key) + "=";
@@ -46,16 +46,18 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   auto place = place_of(client, "group lead");
   if (!place) return std::unexpected(place.error());
   if (options.command.empty()) {
-    return bad_usage("group lead", "no command was given",
-                     "put it after '--', as in 'rollcall group lead db $HOSTNAME -- ./serve'");
+    return terminal::bad_usage(
+        "group lead", "no command was given",
+        "put it after '--', as in 'rollcall group lead db $HOSTNAME -- ./serve'");
   }
   if (options.client.group == "auto") {
-    return bad_usage("group lead", "the group to lead must be named",
-                     "give its name instead of 'auto'");
+    return terminal::bad_usage("group lead", "the group to lead must be named",
+                               "give its name instead of 'auto'");
   }
   if (place->spec.ttl < LeaseTerms::ttl_min) {
-    return bad_usage("group lead", "--ttl: found '" + options.client.ttl + "'; allowed: at least " +
-                                       duration_text(LeaseTerms::ttl_min));
+    return terminal::bad_usage("group lead", "--ttl: found '" + options.client.ttl +
+                                                 "'; allowed: at least " +
+                                                 duration_text(LeaseTerms::ttl_min));
   }
   place->spec.ends_with_member = options.ends_with_member;
   place->spec.limit = options.limit;
@@ -64,32 +66,33 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   plan.grace = plan.place.spec.ttl / grace_share;
   if (!options.grace.empty()) plan.grace = parse_duration(options.grace).value_or(plan.grace);
   if (plan.grace > plan.place.spec.ttl / grace_share_max) {
-    return bad_usage("group lead", "--grace: found '" + options.grace +
-                                       "'; allowed: at most half of --ttl, " +
-                                       duration_text(plan.place.spec.ttl / grace_share_max));
+    return terminal::bad_usage(
+        "group lead", "--grace: found '" + options.grace + "'; allowed: at most half of --ttl, " +
+                          duration_text(plan.place.spec.ttl / grace_share_max));
   }
   if (!options.wait.empty()) plan.wait = parse_duration(options.wait);
   if (options.once_for.empty()) return plan;
   if (options.limit > 1) {
-    return bad_usage("group lead",
-                     "--once-for runs a command once, but --limit runs several at once",
-                     "leave out one of them");
+    return terminal::bad_usage("group lead",
+                               "--once-for runs a command once, but --limit runs several at once",
+                               "leave out one of them");
   }
   plan.once_for = parse_duration(options.once_for);
   if (plan.once_for < once_for_min) {
-    return bad_usage("group lead", "--once-for: found '" + options.once_for +
-                                       "'; allowed: at least " + duration_text(once_for_min));
+    return terminal::bad_usage("group lead", "--once-for: found '" + options.once_for +
+                                                 "'; allowed: at least " +
+                                                 duration_text(once_for_min));
   }
   if (const std::string memory = RunMemory::group_of(plan.place.group);
       !is_valid_group_name(memory)) {
-    return bad_usage("group lead",
-                     "--once-for needs a group '" + memory + "', whose name is too long",
-                     "give the group a shorter name");
+    return terminal::bad_usage("group lead",
+                               "--once-for needs a group '" + memory + "', whose name is too long",
+                               "give the group a shorter name");
   }
   return plan;
 }
 
-Outcome<ExitCode> run_lead(const LeadOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_lead(const LeadOptions& options) {
   const auto plan = lead_plan(options);
   if (!plan) return std::unexpected(plan.error());
   return lead(*plan);
@@ -97,8 +100,9 @@ Outcome<ExitCode> run_lead(const LeadOptions& options) {
 
 }  // namespace
 
-void add_group_lead_command(CLI::App& family, Invocation& invocation) {
-  auto& command = add_command(family, "lead", "Run a command while this client leads a group");
+void add_group_lead_command(CLI::App& family, terminal::Invocation& invocation) {
+  auto& command =
+      terminal::add_command(family, "lead", "Run a command while this client leads a group");
   auto& options = on_run<LeadOptions>(
       command, invocation, run_lead,
       [&invocation](LeadOptions& given) { given.command = invocation.take_rest(); });
@@ -108,18 +112,19 @@ void add_group_lead_command(CLI::App& family, Invocation& invocation) {
   command
       .add_option("--limit", options.limit,
                   "How many clients run their commands at once; all must give the same")
-      ->check(whole_number(1, lead_limit_max))
+      ->check(terminal::whole_number(1, lead_limit_max))
       ->type_name("NUMBER")
       ->capture_default_str();
   options.client.ttl = lead_ttl_default;
   command.get_option("--ttl")->default_str(lead_ttl_default);
-  add_duration(command, "--grace", options.grace,
-               "Time between SIGTERM and SIGKILL when the command must stop; default: a quarter "
-               "of --ttl");
-  add_duration(command, "--wait", options.wait,
-               "How long to wait for leadership; default: forever");
-  add_duration(command, "--once-for", options.once_for,
-               "Skip the command if it succeeded on any machine within this time");
+  terminal::add_duration(
+      command, "--grace", options.grace,
+      "Time between SIGTERM and SIGKILL when the command must stop; default: a quarter "
+      "of --ttl");
+  terminal::add_duration(command, "--wait", options.wait,
+                         "How long to wait for leadership; default: forever");
+  terminal::add_duration(command, "--once-for", options.once_for,
+                         "Skip the command if it succeeded on any machine within this time");
   command.add_flag("--ends-with-member", options.ends_with_member,
                    "End the lease when the agent is declared failed. The command may still run "
                    "then, so its storage must check the fencing token");

@@ -33,7 +33,7 @@ RunMemory::RunMemory(AgentOptions agent, std::string what, const std::string& gr
       what_(std::move(what)),
       group_(group_of(group)) {}
 
-Outcome<std::optional<GoodRun>> RunMemory::last() const {
+terminal::Outcome<std::optional<GoodRun>> RunMemory::last() const {
   const auto group = agreed_group(agent_, what_, group_);
   if (!group) return std::unexpected(group.error());
   for (const api::GroupMember& member : group->members) {

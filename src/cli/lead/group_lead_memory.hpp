@@ -33,7 +33,7 @@ class RunMemory {
   RunMemory(AgentOptions agent, std::string what, const std::string& group);
 
   /// What is agreed at this moment.
-  [[nodiscard]] Outcome<std::optional<GoodRun>> last() const;
+  [[nodiscard]] terminal::Outcome<std::optional<GoodRun>> last() const;
   /// An answer means that every later last() knows it.
   [[nodiscard]] ChangeAnswer keep(const GoodRun& run, std::chrono::nanoseconds time) const;
 

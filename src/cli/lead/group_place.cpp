@@ -6,7 +6,7 @@
 
 namespace rollcall::cli {
 
-bool may_be_granted_later(const Failure& failure) {
+bool may_be_granted_later(const terminal::Failure& failure) {
   return failure.agent_code == "no-quorum" || failure.agent_code == "overloaded" ||
          failure.agent_code == "timeout" || failure.agent_code == "not-ready";
 }
@@ -23,8 +23,8 @@ ChangeAnswer give_up_place(const AgentOptions& agent, const GroupPlace& place,
                                      Groups::default_timeout));
 }
 
-Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
-                                 const std::string& group) {
+terminal::Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
+                                           const std::string& group) {
   auto answer = ask(agent, what, api::get_group,
                     {.path = {group}, .query = {{"consistency", "linearizable"}}});
   if (!answer && answer.error().agent_code == "unknown-group") return api::Group();

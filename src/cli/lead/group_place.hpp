@@ -20,10 +20,10 @@ struct GroupPlace {
   GroupMemberSpec spec;
 };
 
-using ChangeAnswer = Outcome<client::Answer<api::GroupChange>>;
+using ChangeAnswer = terminal::Outcome<client::Answer<api::GroupChange>>;
 
 /// Whether the agent refused for a transient reason.
-bool may_be_granted_later(const Failure& failure);
+bool may_be_granted_later(const terminal::Failure& failure);
 
 /// Puts the client into its group, without heartbeats.
 ChangeAnswer take_place(const AgentOptions& agent, const GroupPlace& place);
@@ -33,7 +33,7 @@ ChangeAnswer give_up_place(const AgentOptions& agent, const GroupPlace& place,
                            std::uint64_t incarnation, ReleaseCause cause);
 
 /// What is agreed of a group at this moment; one that is unknown has no members.
-Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
-                                 const std::string& group);
+terminal::Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
+                                           const std::string& group);
 
 }  // namespace rollcall::cli

@@ -26,8 +26,8 @@ constexpr std::uint64_t past_events_max = 200;
 /// Of more services than that, the others are not asked for.
 constexpr std::size_t services_max = 100;
 
-bool is_refusal(const Failure& failure) {
-  return failure.code == ExitCode::usage || failure.agent_code.starts_with("token-") ||
+bool is_refusal(const terminal::Failure& failure) {
+  return failure.code == terminal::ExitCode::usage || failure.agent_code.starts_with("token-") ||
          failure.agent_code == "role-too-low";
 }
 
@@ -77,7 +77,7 @@ void AgentWatch::wish(bool Wishes::* what) {
 void AgentWatch::run(const std::stop_token& stop) {
   stop_ = stop;
   while (!stop.stop_requested()) {
-    Outcome<void> looked = look();
+    terminal::Outcome<void> looked = look();
     if (!looked && !stop.stop_requested()) tell(Lost{looked.error(), is_refusal(looked.error())});
     std::unique_lock lock(mutex_);
     wished_.wait_for(lock, stop, look_interval_min, [] { return false; });
@@ -89,7 +89,7 @@ void AgentWatch::run(const std::stop_token& stop) {
 }
 
 /// One look at everything that may have changed.
-Outcome<void> AgentWatch::look() {
+terminal::Outcome<void> AgentWatch::look() {
   Wishes wishes;
   std::uint64_t known = 0;
   {
@@ -115,7 +115,7 @@ Outcome<void> AgentWatch::look() {
 }
 
 /// Of an agent that was not known, or was restarted.
-Outcome<void> AgentWatch::begin(const api::Status& status) {
+terminal::Outcome<void> AgentWatch::begin(const api::Status& status) {
   listener_ = {};  // it may still hear the life before
   const std::uint64_t newest = status.event_index;
   const std::uint64_t since = newest - std::min(newest, past_events_max);
@@ -139,7 +139,7 @@ Outcome<void> AgentWatch::begin(const api::Status& status) {
   return {};
 }
 
-Outcome<void> AgentWatch::ask_for_more(const api::Status& status, const Wishes& wishes) {
+terminal::Outcome<void> AgentWatch::ask_for_more(const api::Status& status, const Wishes& wishes) {
   const Clock::duration interval = members_interval + size_ * members_interval_each;
   const bool is_due = wishes.members || Clock::now() - members_at_ > interval;
   const bool had_suspects = has_suspects_;
@@ -156,10 +156,10 @@ Outcome<void> AgentWatch::ask_for_more(const api::Status& status, const Wishes& 
   if (wishes.protocol) {
     if (auto passed = pass_on(api::get_protocol); !passed) return passed;
   }
-  return wishes.services == Services::wanted ? ask_services() : Outcome<void>();
+  return wishes.services == Services::wanted ? ask_services() : terminal::Outcome<void>();
 }
 
-Outcome<void> AgentWatch::ask_members() {
+terminal::Outcome<void> AgentWatch::ask_members() {
   std::uint64_t index = 0;
   {
     const std::scoped_lock lock(mutex_);
@@ -173,16 +173,17 @@ Outcome<void> AgentWatch::ask_members() {
   return {};
 }
 
-Outcome<void> AgentWatch::ask_leader() {
+terminal::Outcome<void> AgentWatch::ask_leader() {
   const auto leader = get(api::get_leader);
   // Refused: nobody leads, or the agent takes no part in agreeing.
-  if (!leader && leader.error().code != ExitCode::refused) return std::unexpected(leader.error());
+  if (!leader && leader.error().code != terminal::ExitCode::refused)
+    return std::unexpected(leader.error());
   has_leader_ = leader.has_value();
   tell(leader.value_or(ClusterLeader()));
   return {};
 }
 
-Outcome<void> AgentWatch::ask_services() {
+terminal::Outcome<void> AgentWatch::ask_services() {
   const auto names = get(api::list_services);
   if (!names) return std::unexpected(names.error());
   std::vector<api::Instances> answers;
@@ -197,7 +198,7 @@ Outcome<void> AgentWatch::ask_services() {
 }
 
 template <class T>
-Outcome<void> AgentWatch::pass_on(const api::Operation<T>& operation) {
+terminal::Outcome<void> AgentWatch::pass_on(const api::Operation<T>& operation) {
   auto answer = get(operation);
   if (!answer) return std::unexpected(answer.error());
   tell(*std::move(answer));
@@ -205,8 +206,8 @@ Outcome<void> AgentWatch::pass_on(const api::Operation<T>& operation) {
 }
 
 template <class T>
-Outcome<typename client::WholeOf<T>::type> AgentWatch::get(const api::Operation<T>& operation,
-                                                           client::Request<> request) {
+terminal::Outcome<typename client::WholeOf<T>::type> AgentWatch::get(
+    const api::Operation<T>& operation, client::Request<> request) {
   request.timeout = patience;
   request.stop = stop_;
   return ask(agent_, "monitor", operation, request);

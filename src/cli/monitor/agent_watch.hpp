@@ -57,17 +57,17 @@ class AgentWatch {
   };
 
   void run(const std::stop_token& stop);
-  Outcome<void> look();
-  Outcome<void> begin(const api::Status& status);
-  Outcome<void> ask_for_more(const api::Status& status, const Wishes& wishes);
-  Outcome<void> ask_members();
-  Outcome<void> ask_leader();
-  Outcome<void> ask_services();
+  terminal::Outcome<void> look();
+  terminal::Outcome<void> begin(const api::Status& status);
+  terminal::Outcome<void> ask_for_more(const api::Status& status, const Wishes& wishes);
+  terminal::Outcome<void> ask_members();
+  terminal::Outcome<void> ask_leader();
+  terminal::Outcome<void> ask_services();
   template <class T>
-  Outcome<void> pass_on(const api::Operation<T>& operation);
+  terminal::Outcome<void> pass_on(const api::Operation<T>& operation);
   template <class T>
-  Outcome<typename client::WholeOf<T>::type> get(const api::Operation<T>& operation,
-                                                 client::Request<> request = {});
+  terminal::Outcome<typename client::WholeOf<T>::type> get(const api::Operation<T>& operation,
+                                                           client::Request<> request = {});
   void follow(const std::stop_token& stop);
   void on_event(const std::string& data);
 

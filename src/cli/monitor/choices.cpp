@@ -141,40 +141,40 @@ void scroll(Choices& choices, const std::vector<const SeenMember*>& rows, std::s
   choices.top = std::min(std::clamp(choices.top, lowest, std::max(lowest, selected)), last_top);
 }
 
-void press(Choices& choices, const Key& key, const Picture& picture, std::size_t height) {
+void press(Choices& choices, const terminal::Key& key, const Picture& picture, std::size_t height) {
   const auto page = static_cast<std::ptrdiff_t>(std::max<std::size_t>(height, 2) - 1);
   const auto all = static_cast<std::ptrdiff_t>(picture.members.size());
   const auto move = [&](std::ptrdiff_t steps) {
     select(choices, rows_of(picture, choices), steps);
   };
   switch (key.kind) {
-    case KeyKind::letter:
+    case terminal::KeyKind::letter:
       if (!choices.is_typing) return press_letter(choices, key.letter, picture);
       if (choices.filter.size() < filter_bytes_max) choices.filter += key.letter;
       return;
-    case KeyKind::enter:
+    case terminal::KeyKind::enter:
       return press_enter(choices, picture);
-    case KeyKind::escape:
+    case terminal::KeyKind::escape:
       return press_escape(choices);
-    case KeyKind::backspace:
+    case terminal::KeyKind::backspace:
       if (choices.is_typing) erase_letter(choices.filter);
       return;
-    case KeyKind::clear:
+    case terminal::KeyKind::clear:
       if (choices.is_typing) choices.filter.clear();
       return;
-    case KeyKind::redraw:
+    case terminal::KeyKind::redraw:
       return;
-    case KeyKind::up:
+    case terminal::KeyKind::up:
       return move(-1);
-    case KeyKind::down:
+    case terminal::KeyKind::down:
       return move(1);
-    case KeyKind::page_up:
+    case terminal::KeyKind::page_up:
       return move(-page);
-    case KeyKind::page_down:
+    case terminal::KeyKind::page_down:
       return move(page);
-    case KeyKind::home:
+    case terminal::KeyKind::home:
       return move(-all);
-    case KeyKind::end:
+    case terminal::KeyKind::end:
       return move(all);
   }
 }

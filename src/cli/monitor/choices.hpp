@@ -43,6 +43,6 @@ std::size_t selected_row(const std::vector<const SeenMember*>& rows, const Choic
 void scroll(Choices& choices, const std::vector<const SeenMember*>& rows, std::size_t height);
 
 /// What a key does. `height` is how many members are in sight.
-void press(Choices& choices, const Key& key, const Picture& picture, std::size_t height);
+void press(Choices& choices, const terminal::Key& key, const Picture& picture, std::size_t height);
 
 }  // namespace rollcall::cli::monitor

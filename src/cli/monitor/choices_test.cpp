@@ -11,7 +11,9 @@ namespace {
 
 class MonitorChoicesTest : public testing::Test {
  protected:
-  void press(KeyKind kind) { monitor::press(choices_, {.kind = kind}, picture_, /*height=*/3); }
+  void press(terminal::KeyKind kind) {
+    monitor::press(choices_, {.kind = kind}, picture_, /*height=*/3);
+  }
   void type(const std::string& text) {
     for (const char letter : text) {
       monitor::press(choices_, {.letter = std::string(1, letter)}, picture_, /*height=*/3);
@@ -47,53 +49,53 @@ TEST_F(MonitorChoicesTest, FiltersAsOneTypes) {
   EXPECT_EQ(rows(), "");
   EXPECT_FALSE(choices_.wants_end) << "a letter like any other here";
 
-  press(KeyKind::backspace);
-  press(KeyKind::enter);
+  press(terminal::KeyKind::backspace);
+  press(terminal::KeyKind::enter);
   EXPECT_EQ(rows(), "[node1]") << "the filter stays";
-  press(KeyKind::escape);
+  press(terminal::KeyKind::escape);
   EXPECT_EQ(rows(), "[node2] node10 node1 node3 node4");
 }
 
 TEST_F(MonitorChoicesTest, KeepsTheSelectedMemberWhateverHappensToOthers) {
-  press(KeyKind::down);
-  press(KeyKind::down);
+  press(terminal::KeyKind::down);
+  press(terminal::KeyKind::down);
   EXPECT_EQ(rows(), "node2 node10 [node1] node3 node4");
 
-  const Json failed = event_json(8, "member-failed", member_json("node4", "failed"));
+  const terminal::Json failed = event_json(8, "member-failed", member_json("node4", "failed"));
   take(picture_, as<api::Event>(failed), noon);
   EXPECT_EQ(rows(), "node2 node4 node10 [node1] node3");
 
-  press(KeyKind::home);
-  const Json again = event_json(9, "member-alive", member_json("node2", "alive"));
+  press(terminal::KeyKind::home);
+  const terminal::Json again = event_json(9, "member-alive", member_json("node2", "alive"));
   take(picture_, as<api::Event>(again), noon);
   EXPECT_EQ(rows(), "[node4] node10 node1 node2 node3") << "on top it stays on top";
 }
 
 TEST_F(MonitorChoicesTest, ScrollsAsLittleAsItTakes) {
-  const auto top_after = [this](KeyKind kind) {
+  const auto top_after = [this](terminal::KeyKind kind) {
     press(kind);
     scroll(choices_, rows_of(picture_, choices_), /*height=*/3);
     return choices_.top;
   };
 
-  EXPECT_EQ(top_after(KeyKind::page_down), 0U);
-  EXPECT_EQ(top_after(KeyKind::down), 1U);
-  EXPECT_EQ(top_after(KeyKind::up), 1U);
-  EXPECT_EQ(top_after(KeyKind::end), 2U);
-  EXPECT_EQ(top_after(KeyKind::down), 2U);
-  EXPECT_EQ(top_after(KeyKind::home), 0U);
+  EXPECT_EQ(top_after(terminal::KeyKind::page_down), 0U);
+  EXPECT_EQ(top_after(terminal::KeyKind::down), 1U);
+  EXPECT_EQ(top_after(terminal::KeyKind::up), 1U);
+  EXPECT_EQ(top_after(terminal::KeyKind::end), 2U);
+  EXPECT_EQ(top_after(terminal::KeyKind::down), 2U);
+  EXPECT_EQ(top_after(terminal::KeyKind::home), 0U);
 }
 
 TEST_F(MonitorChoicesTest, OpensDetailsAndHelpAndEnds) {
-  press(KeyKind::enter);
+  press(terminal::KeyKind::enter);
   EXPECT_EQ(choices_.page, Page::details);
   EXPECT_EQ(choices_.selected, "node2");
-  press(KeyKind::down);
-  press(KeyKind::up);
+  press(terminal::KeyKind::down);
+  press(terminal::KeyKind::up);
   EXPECT_EQ(choices_.selected, "node2") << "details are of one member, on top too";
   type("?");
   EXPECT_EQ(choices_.page, Page::help);
-  press(KeyKind::escape);
+  press(terminal::KeyKind::escape);
   EXPECT_EQ(choices_.page, Page::members);
 
   type("q");

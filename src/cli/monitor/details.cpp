@@ -14,17 +14,17 @@ using namespace std::chrono_literals;
 std::string state_sentence(const SeenMember& member, const Picture& picture, WallTime now) {
   std::string text = member.state;
   if (!member.since) return text;
-  text +=
-      " for " + age_text(now - *member.since) + ", since " + clock_text(*member.since).substr(0, 8);
+  text += " for " + terminal::age_text(now - *member.since) + ", since " +
+          terminal::clock_text(*member.since).substr(0, 8);
   const auto allowed = picture.time_allowed.find(member.name);
   if (member.state != "suspect" || allowed == picture.time_allowed.end()) return text;
   const auto left = *member.since + allowed->second - now;
-  return left > 0s ? text + "; fails in " + age_text(left) + " unless it answers" : text;
+  return left > 0s ? text + "; fails in " + terminal::age_text(left) + " unless it answers" : text;
 }
 
-Paint paint_of_health(const std::string& health) {
-  if (health == "passing") return Paint::green;
-  return health == "warning" ? Paint::yellow : Paint::red;
+terminal::Paint paint_of_health(const std::string& health) {
+  if (health == "passing") return terminal::Paint::green;
+  return health == "warning" ? terminal::Paint::yellow : terminal::Paint::red;
 }
 
 /// Lines with a name in front, which stands at the first of several alike.
@@ -32,19 +32,19 @@ class DetailLines {
  public:
   explicit DetailLines(std::size_t columns) : columns_(columns) {}
 
-  ScreenLine& add(const std::string& name) {
+  terminal::ScreenLine& add(const std::string& name) {
     constexpr std::size_t name_columns = 12;
     const bool is_repeated = std::exchange(last_, name) == name;
     lines_.emplace_back(columns_);
-    return lines_.back().add("  ").add_field(is_repeated ? "" : name, name_columns, Align::left,
-                                             Paint::dim);
+    return lines_.back().add("  ").add_field(is_repeated ? "" : name, name_columns,
+                                             terminal::Align::left, terminal::Paint::dim);
   }
-  std::vector<ScreenLine> take() { return std::move(lines_); }
+  std::vector<terminal::ScreenLine> take() { return std::move(lines_); }
 
  private:
   std::size_t columns_;
   std::string last_;
-  std::vector<ScreenLine> lines_;
+  std::vector<terminal::ScreenLine> lines_;
 };
 
 }  // namespace
@@ -54,10 +54,11 @@ std::string rtt_text(const SeenMember& member) {
   return fmt::format("{:.{}f} ms", *member.rtt_ms, *member.rtt_ms < 10 ? 2 : 0);
 }
 
-std::vector<ScreenLine> details_of(const SeenMember& member, const Picture& picture,
-                                   std::size_t columns, WallTime now) {
+std::vector<terminal::ScreenLine> details_of(const SeenMember& member, const Picture& picture,
+                                             std::size_t columns, WallTime now) {
   DetailLines lines(columns);
-  lines.add("State").add(state_sentence(member, picture, now), paint_of_state(member.state));
+  lines.add("State").add(state_sentence(member, picture, now),
+                         terminal::paint_of_state(member.state));
   lines.add("Address").add(member.address);
   lines.add("Round trip").add(member.rtt_ms ? rtt_text(member) : "not measured by this agent");
   lines.add("Version").add(member.version.empty() ? "not told" : member.version);

@@ -11,8 +11,8 @@
 namespace rollcall::cli::monitor {
 
 /// All that is known of one member, a line for each thing.
-std::vector<ScreenLine> details_of(const SeenMember& member, const Picture& picture,
-                                   std::size_t columns, WallTime now);
+std::vector<terminal::ScreenLine> details_of(const SeenMember& member, const Picture& picture,
+                                             std::size_t columns, WallTime now);
 
 /// "0.19 ms"; "-" where it was not measured.
 std::string rtt_text(const SeenMember& member);

@@ -33,7 +33,7 @@ struct Layout {
 };
 
 /// The events have a third, and what the body does not need of the rest.
-Layout layout_of(const Picture& picture, ScreenSize size, std::size_t body_lines) {
+Layout layout_of(const Picture& picture, terminal::ScreenSize size, std::size_t body_lines) {
   const std::size_t taken = fixed_lines + alerts_of(picture).size();
   const std::size_t free = size.lines - std::min(size.lines, taken);
   const std::size_t wanted = std::max(body_lines + 1, body_lines_min + 1);
@@ -42,7 +42,7 @@ Layout layout_of(const Picture& picture, ScreenSize size, std::size_t body_lines
   return {.body = std::max<std::size_t>(free - (has_log ? log : 0), 1), .log = has_log ? log : 0};
 }
 
-using Lines = std::vector<ScreenLine>;
+using Lines = std::vector<terminal::ScreenLine>;
 
 /// The text for a line of which some columns are taken.
 std::string fitted_text(const Picture& picture, std::string text, std::size_t screen,
@@ -52,11 +52,11 @@ std::string fitted_text(const Picture& picture, std::string text, std::size_t sc
 
 void add_head(Lines& lines, const Picture& picture, const Choices& choices, std::size_t screen) {
   lines.emplace_back(screen)
-      .add(" rollcall  cluster " + picture.cluster, Paint::bold)
+      .add(" rollcall  cluster " + picture.cluster, terminal::Paint::bold)
       .add_at_end("agent " + picture.self + " at " + picture.agent + " ")
       .reverse();
   const auto add_row = [&](const std::vector<Sentence>& parts) {
-    ScreenLine& line = lines.emplace_back(screen);
+    terminal::ScreenLine& line = lines.emplace_back(screen);
     std::string_view gap = " ";
     const std::size_t spaces = (3 * parts.size()) - 2;
     for (const Sentence& part : fitted(picture, parts, screen - std::min(screen, spaces))) {
@@ -66,7 +66,7 @@ void add_head(Lines& lines, const Picture& picture, const Choices& choices, std:
   add_row(counts_of(picture));
   if (!choices.filter.empty()) {
     lines.back().add_at_end(std::to_string(rows_of(picture, choices).size()) + " match \"" +
-                            cut_to(choices.filter, 24) + "\" ");
+                            terminal::cut_to(choices.filter, 24) + "\" ");
   }
   add_row(facts_of(picture));
   for (const Sentence& alert : alerts_of(picture)) {
@@ -81,12 +81,12 @@ Lines details_page(const Picture& picture, const Choices& choices, std::size_t s
                    WallTime now) {
   const SeenMember* const member = picture.find(choices.selected);
   if (member != nullptr) return details_of(*member, picture, screen, now);
-  return {ScreenLine(screen).add("  The agent no longer lists this member.")};
+  return {terminal::ScreenLine(screen).add("  The agent no longer lists this member.")};
 }
 
 void add_details(Lines& lines, Lines details, const std::string& name, std::size_t height,
                  std::size_t screen) {
-  lines.emplace_back(screen).add("  " + name, Paint::bold).reverse();
+  lines.emplace_back(screen).add("  " + name, terminal::Paint::bold).reverse();
   const std::size_t more = details.size() - std::min(details.size(), height);
   if (more > 0) {
     details.erase(details.end() - static_cast<std::ptrdiff_t>(more) - 1, details.end());
@@ -111,7 +111,7 @@ void add_help(Lines& lines, std::size_t screen) {
        {"Ctrl-L", "redraw the screen"},
        {"?", "this help"},
        {"q, Ctrl-C", "quit"}}};
-  lines.emplace_back(screen).add("  Keys", Paint::bold).reverse();
+  lines.emplace_back(screen).add("  Keys", terminal::Paint::bold).reverse();
   for (const auto& [key, text] : keys) {
     lines.emplace_back(screen).add("  ").add_field(key, 16).add(text);
   }
@@ -135,24 +135,24 @@ void add_log(Lines& lines, const Picture& picture, const Choices& choices, std::
     if (!is_of_one || event.member == choices.selected) shown.push_back(&event);
   }
   for (const SeenEvent* event : shown) {
-    const std::string time = event->time ? clock_text(*event->time).substr(0, 8) : "";
+    const std::string time = event->time ? terminal::clock_text(*event->time).substr(0, 8) : "";
     lines.emplace_back(screen)
         .add("  ")
-        .add_field(time, 8, Align::left, Paint::dim)
+        .add_field(time, 8, terminal::Align::left, terminal::Paint::dim)
         .add("  ")
         .add(fitted_text(picture, event->sentence.text, screen, 12), event->sentence.paint);
   }
 }
 
-ScreenLine foot(const Choices& choices, std::size_t screen) {
-  ScreenLine line(screen);
+terminal::ScreenLine foot(const Choices& choices, std::size_t screen) {
+  terminal::ScreenLine line(screen);
   if (choices.is_typing) {
-    line.add(" Filter: ", Paint::bold).add(choices.filter).add("_");
-    line.add_at_end("Enter keeps it, Esc ends it ", Paint::dim);
+    line.add(" Filter: ", terminal::Paint::bold).add(choices.filter).add("_");
+    line.add_at_end("Enter keeps it, Esc ends it ", terminal::Paint::dim);
     return line;
   }
   const auto key = [&line](std::string_view name, std::string_view does) {
-    line.add(" ").add(name, Paint::bold).add(" ").add(does).add("  ");
+    line.add(" ").add(name, terminal::Paint::bold).add(" ").add(does).add("  ");
   };
   key("q", "quit");
   if (choices.page != Page::help) key("?", "help");
@@ -169,13 +169,13 @@ ScreenLine foot(const Choices& choices, std::size_t screen) {
 }
 
 void fill(Lines& lines, std::size_t count, std::size_t screen) {
-  lines.resize(count, ScreenLine(screen));
+  lines.resize(count, terminal::ScreenLine(screen));
 }
 
 }  // namespace
 
-std::vector<ScreenLine> draw(const Picture& picture, const Choices& choices, ScreenSize size,
-                             WallTime now) {
+std::vector<terminal::ScreenLine> draw(const Picture& picture, const Choices& choices,
+                                       terminal::ScreenSize size, WallTime now) {
   const std::size_t screen = size.columns;
   Lines lines;
   add_head(lines, picture, choices, screen);
@@ -204,7 +204,7 @@ std::vector<ScreenLine> draw(const Picture& picture, const Choices& choices, Scr
   return lines;
 }
 
-std::size_t rows_in_sight(const Picture& picture, ScreenSize size) {
+std::size_t rows_in_sight(const Picture& picture, terminal::ScreenSize size) {
   return layout_of(picture, size, picture.members.size()).body;
 }
 

@@ -14,10 +14,10 @@ namespace rollcall::cli::monitor {
 
 /// The whole screen: as many lines as it has, none longer than it is wide. `now` is what ages are
 /// counted to.
-std::vector<ScreenLine> draw(const Picture& picture, const Choices& choices, ScreenSize size,
-                             WallTime now);
+std::vector<terminal::ScreenLine> draw(const Picture& picture, const Choices& choices,
+                                       terminal::ScreenSize size, WallTime now);
 
 /// How many members such a screen shows at once; at least 1.
-std::size_t rows_in_sight(const Picture& picture, ScreenSize size);
+std::size_t rows_in_sight(const Picture& picture, terminal::ScreenSize size);
 
 }  // namespace rollcall::cli::monitor

@@ -17,13 +17,15 @@ class MonitorDrawingTest : public testing::Test {
   MonitorDrawingTest() {
     setenv("TZ", "UTC", 1);
     tzset();
-    const Json failed = event_json(7, "member-failed", member_json("node2", "failed"));
-    take(picture_, api::EventList{.events = as<std::vector<api::Event>>(Json::array({failed}))},
+    const terminal::Json failed = event_json(7, "member-failed", member_json("node2", "failed"));
+    take(picture_,
+         api::EventList{.events = as<std::vector<api::Event>>(terminal::Json::array({failed}))},
          noon);
   }
-  [[nodiscard]] std::string screen(ScreenSize size) const {
+  [[nodiscard]] std::string screen(terminal::ScreenSize size) const {
     std::string text;
-    for (const ScreenLine& line : draw(picture_, choices_, size, noon)) text += line.text() + "\n";
+    for (const terminal::ScreenLine& line : draw(picture_, choices_, size, noon))
+      text += line.text() + "\n";
     return text;
   }
 
@@ -53,16 +55,16 @@ TEST_F(MonitorDrawingTest, ShowsMembersAndEvents) {
 }
 
 TEST_F(MonitorDrawingTest, ShowsAllAboutOneMember) {
-  const Json suspects = {{"members", {{{"name", "node10"}, {"time_allowed_ms", 5000}}}}};
+  const terminal::Json suspects = {{"members", {{{"name", "node10"}, {"time_allowed_ms", 5000}}}}};
   take(picture_, as<api::Suspects>(suspects), noon);
-  const Json web = {{"service", "web"},
-                    {"instances",
-                     {{{"member", "node10"},
-                       {"address", "10.0.0.1"},
-                       {"port", 80},
-                       {"health", "critical"},
-                       {"note", "\x1B[31m"}}}}};
-  take(picture_, as<std::vector<api::Instances>>(Json::array({web})), noon);
+  const terminal::Json web = {{"service", "web"},
+                              {"instances",
+                               {{{"member", "node10"},
+                                 {"address", "10.0.0.1"},
+                                 {"port", 80},
+                                 {"health", "critical"},
+                                 {"note", "\x1B[31m"}}}}};
+  take(picture_, as<std::vector<api::Instances>>(terminal::Json::array({web})), noon);
   choices_ = {.page = Page::details, .selected = "node10"};
 
   EXPECT_EQ(screen({.columns = 70, .lines = 13}),
@@ -88,7 +90,8 @@ TEST_F(MonitorDrawingTest, FillsEveryScreenExactly) {
       for (const std::size_t columns : {1U, 10U, 79U, 200U}) {
         const auto drawn = draw(picture_, choices_, {.columns = columns, .lines = lines}, noon);
         EXPECT_EQ(drawn.size(), lines);
-        for (const ScreenLine& line : drawn) EXPECT_LE(width(line.text()), columns);
+        for (const terminal::ScreenLine& line : drawn)
+          EXPECT_LE(terminal::width(line.text()), columns);
       }
     }
   }

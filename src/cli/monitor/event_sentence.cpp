@@ -15,17 +15,17 @@ namespace {
 struct MemberEvent {
   std::string_view type;
   std::string_view text;
-  Paint paint = Paint::none;
+  terminal::Paint paint = terminal::Paint::none;
   /// Whether `by` names who said so.
   bool is_reported = false;
 };
 
 constexpr std::array member_events{
-    MemberEvent{"member-join", "joined", Paint::green},
-    MemberEvent{"member-alive", "is alive again", Paint::green},
-    MemberEvent{"member-suspect", "is suspected", Paint::yellow, true},
-    MemberEvent{"member-failed", "failed", Paint::red, true},
-    MemberEvent{"member-leave", "left", Paint::none, true},
+    MemberEvent{"member-join", "joined", terminal::Paint::green},
+    MemberEvent{"member-alive", "is alive again", terminal::Paint::green},
+    MemberEvent{"member-suspect", "is suspected", terminal::Paint::yellow, true},
+    MemberEvent{"member-failed", "failed", terminal::Paint::red, true},
+    MemberEvent{"member-leave", "left", terminal::Paint::none, true},
     MemberEvent{"member-update", "changed its tags or services"},
     MemberEvent{"member-reap", "was removed from the list"}};
 
@@ -64,7 +64,7 @@ Sentence sentence_of(const api::Event& event) {
   if (event.settings) return {.text = settings_sentence(*event.settings)};
   if (!message.empty()) {
     const bool is_warning = type == "protocol-warning" || type == "name-conflict";
-    return {.text = message, .paint = is_warning ? Paint::yellow : Paint::none};
+    return {.text = message, .paint = is_warning ? terminal::Paint::yellow : terminal::Paint::none};
   }
   if (event.leadership) return {.text = view_sentence(*event.leadership)};
   return {.text = type + " " + name};

@@ -11,7 +11,7 @@ namespace rollcall::cli::monitor {
 
 struct Sentence {
   std::string text;
-  Paint paint = Paint::none;
+  terminal::Paint paint = terminal::Paint::none;
 };
 
 /// An event of the agent's stream, said for people: "node3 failed, reported by node2".

@@ -26,14 +26,14 @@ void print_summary(const Picture& picture, WallTime now) {
       if (member.state != state) continue;
       std::string line = name;
       line.append(" ").append(state);
-      if (member.since) line += " for " + age_text(now - *member.since);
+      if (member.since) line += " for " + terminal::age_text(now - *member.since);
       print_line(line.append(", ").append(member.address));
     }
   }
 }
 
 void print_event(const api::Event& event) {
-  print_line(clock_text(event.time) + "  " + sentence_of(event).text);
+  print_line(terminal::clock_text(event.time) + "  " + sentence_of(event).text);
 }
 
 /// Prints what is new since the summary.
@@ -67,7 +67,7 @@ class LineMonitor {
 
 }  // namespace
 
-Outcome<ExitCode> run_in_lines(const AgentOptions& agent, Until until) {
+terminal::Outcome<terminal::ExitCode> run_in_lines(const AgentOptions& agent, Until until) {
   AgentWatch watch(agent);
   LineMonitor monitor(agent.http);
   while (std::cout.good()) {
@@ -79,10 +79,10 @@ Outcome<ExitCode> run_in_lines(const AgentOptions& agent, Until until) {
         return std::unexpected(lost->failure);
       }
       monitor.on_news(news);
-      if (monitor.has_begun() && until == Until::summary) return ExitCode::done;
+      if (monitor.has_begun() && until == Until::summary) return terminal::ExitCode::done;
     }
   }
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 }  // namespace rollcall::cli::monitor

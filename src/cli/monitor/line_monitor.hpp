@@ -17,6 +17,6 @@ enum class Until : std::uint8_t { summary, interrupted };
 ///
 /// Errors: what the agent said if it refuses to be asked. One that does not answer any more is
 ///         waited for.
-Outcome<ExitCode> run_in_lines(const AgentOptions& agent, Until until);
+terminal::Outcome<terminal::ExitCode> run_in_lines(const AgentOptions& agent, Until until);
 
 }  // namespace rollcall::cli::monitor

@@ -33,8 +33,8 @@ constexpr std::string_view gap = "  ";
 Columns columns_for(const Picture& picture, std::size_t screen) {
   Columns columns{.screen = screen};
   for (const auto& [name, member] : picture.members) {
-    columns.name = std::max(columns.name, width(name));
-    columns.address = std::max(columns.address, width(member.address));
+    columns.name = std::max(columns.name, terminal::width(name));
+    columns.address = std::max(columns.address, terminal::width(member.address));
   }
   // The name tells members apart, so it takes room before the address and the tags do.
   constexpr std::size_t fixed = state_columns + age_columns + rtt_columns + 4 * gap.size();
@@ -56,23 +56,25 @@ std::string_view order_text(Order order) {
   return "slowest first ";
 }
 
-ScreenLine row_of(const SeenMember& member, const Picture& picture, const Columns& columns,
-                  WallTime now) {
+terminal::ScreenLine row_of(const SeenMember& member, const Picture& picture,
+                            const Columns& columns, WallTime now) {
   // What is no longer so is not shown in the colours of what is.
-  const Paint paint = picture.why_lost ? Paint::dim : paint_of_state(member.state);
+  const terminal::Paint paint =
+      picture.why_lost ? terminal::Paint::dim : terminal::paint_of_state(member.state);
   const bool is_plain = member.state == "alive" && !picture.why_lost;
-  const Paint name_paint = member.name == picture.self ? Paint::bold : Paint::none;
-  const std::string age = member.since ? age_text(now - *member.since) : "-";
-  ScreenLine line(columns.screen);
+  const terminal::Paint name_paint =
+      member.name == picture.self ? terminal::Paint::bold : terminal::Paint::none;
+  const std::string age = member.since ? terminal::age_text(now - *member.since) : "-";
+  terminal::ScreenLine line(columns.screen);
   line.add(sign_of(member.state), paint)
-      .add_field(short_name(picture, member.name, columns.name), columns.name, Align::left,
-                 is_plain ? name_paint : paint)
+      .add_field(short_name(picture, member.name, columns.name), columns.name,
+                 terminal::Align::left, is_plain ? name_paint : paint)
       .add(gap)
-      .add_field(member.state, state_columns, Align::left, paint)
+      .add_field(member.state, state_columns, terminal::Align::left, paint)
       .add(gap)
-      .add_field(age, age_columns, Align::right)
+      .add_field(age, age_columns, terminal::Align::right)
       .add(gap)
-      .add_field(rtt_text(member), rtt_columns, Align::right)
+      .add_field(rtt_text(member), rtt_columns, terminal::Align::right)
       .add(gap)
       .add_field(member.address, columns.address)
       .add(gap);
@@ -80,16 +82,16 @@ ScreenLine row_of(const SeenMember& member, const Picture& picture, const Column
   return line;
 }
 
-ScreenLine titles(const Columns& columns, Order order) {
-  ScreenLine line(columns.screen);
+terminal::ScreenLine titles(const Columns& columns, Order order) {
+  terminal::ScreenLine line(columns.screen);
   line.add("  ")
       .add_field("NAME", columns.name)
       .add(gap)
       .add_field("STATE", state_columns)
       .add(gap)
-      .add_field("FOR", age_columns, Align::right)
+      .add_field("FOR", age_columns, terminal::Align::right)
       .add(gap)
-      .add_field("RTT", rtt_columns, Align::right)
+      .add_field("RTT", rtt_columns, terminal::Align::right)
       .add(gap)
       .add_field("ADDRESS", columns.address)
       .add("  TAGS")
@@ -100,11 +102,11 @@ ScreenLine titles(const Columns& columns, Order order) {
 
 }  // namespace
 
-std::vector<ScreenLine> member_table(const Picture& picture, const Choices& choices,
-                                     ScreenSize size, WallTime now) {
+std::vector<terminal::ScreenLine> member_table(const Picture& picture, const Choices& choices,
+                                               terminal::ScreenSize size, WallTime now) {
   const auto rows = rows_of(picture, choices);
   const Columns columns = columns_for(picture, size.columns);
-  std::vector<ScreenLine> lines{titles(columns, choices.order)};
+  std::vector<terminal::ScreenLine> lines{titles(columns, choices.order)};
   if (rows.empty() && picture.has_begun) {
     lines.emplace_back(size.columns).add("  No member matches.");
   }

@@ -14,7 +14,7 @@ namespace rollcall::cli::monitor {
 
 /// The members that are chosen, under the titles of the columns: `size.lines` of them at most, each
 /// as wide as `size.columns`.
-std::vector<ScreenLine> member_table(const Picture& picture, const Choices& choices,
-                                     ScreenSize size, WallTime now);
+std::vector<terminal::ScreenLine> member_table(const Picture& picture, const Choices& choices,
+                                               terminal::ScreenSize size, WallTime now);
 
 }  // namespace rollcall::cli::monitor

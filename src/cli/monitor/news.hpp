@@ -25,7 +25,7 @@ struct Restarted {
 };
 
 struct Lost {
-  Failure failure = {};
+  terminal::Failure failure = {};
   /// The agent answers, but will not tell.
   bool is_refusal = false;
 };

@@ -137,7 +137,7 @@ struct NewsTaker {
     add_event(picture,
               {.time = now - std::chrono::duration_cast<WallTime::duration>(restart.uptime),
                .member = "",
-               .sentence = {"the agent was restarted", Paint::yellow}});
+               .sentence = {"the agent was restarted", terminal::Paint::yellow}});
   }
 
   void operator()(const Lost& lost) const { picture.why_lost = lost.failure.why; }

@@ -18,7 +18,7 @@ TEST(MonitorPicture, CountsWhatTheAgentLists) {
 
 TEST(MonitorPicture, FollowsEvents) {
   Picture picture = picture_of_five();
-  Json failed = member_json("node10", "failed");
+  terminal::Json failed = member_json("node10", "failed");
   failed["rtt_ms"] = nullptr;
 
   take(picture, as<api::Event>(event_json(8, "member-failed", failed)), noon);
@@ -31,11 +31,11 @@ TEST(MonitorPicture, FollowsEvents) {
 
 TEST(MonitorPicture, ForgetsAMemberButNotItsNextLife) {
   Picture picture = picture_of_five();
-  Json earlier = member_json("node3", "failed");
+  terminal::Json earlier = member_json("node3", "failed");
   earlier["id"] = "another";
 
   take(picture, as<api::Event>(event_json(8, "member-reap", earlier)), noon);
-  const Json gone = event_json(9, "member-reap", member_json("node2", "failed"));
+  const terminal::Json gone = event_json(9, "member-reap", member_json("node2", "failed"));
   take(picture, as<api::Event>(gone), noon);
 
   EXPECT_NE(picture.find("node3"), nullptr);
@@ -44,8 +44,8 @@ TEST(MonitorPicture, ForgetsAMemberButNotItsNextLife) {
 
 TEST(MonitorPicture, BelievesAnEventThatOvertookAListOfMembers) {
   Picture picture = picture_of_five();
-  const Json failed = event_json(8, "member-failed", member_json("node4", "failed"));
-  const Json old_list = {{"members", {member_json("node4", "alive")}}};
+  const terminal::Json failed = event_json(8, "member-failed", member_json("node4", "failed"));
+  const terminal::Json old_list = {{"members", {member_json("node4", "alive")}}};
 
   take(picture, as<api::Event>(failed), noon);
   take(picture, Members{as<api::MemberList>(old_list), 7}, noon);
@@ -59,7 +59,7 @@ TEST(MonitorPicture, SaysWhatIsWrongWithTheAgent) {
   Picture picture = picture_of_five();
   EXPECT_TRUE(alerts_of(picture).empty());
 
-  Json status = status_json();
+  terminal::Json status = status_json();
   status["phase"] = "aside";
   status["agreement"]["trouble"] = "no majority of voters can be reached";
   take(picture, as<api::Status>(status), noon);
@@ -81,7 +81,7 @@ TEST(MonitorPicture, BearsAnswersThatNoAgentGives) {
         "{\"type\":\"view\",\"view\":1,\"settings\":2}",
         "{\"type\":\"protocol-changed\",\"settings\":{\"changes\":{\"a\":1}}}"}) {
     Picture picture = picture_of_five();
-    const Json json = Json::parse(text);
+    const terminal::Json json = terminal::Json::parse(text);
     for (const News& news :
          std::vector<News>{as<api::Status>(json), as<api::Protocol>(json), as<ClusterLeader>(json),
                            Members{as<api::MemberList>(json)}, as<api::Suspects>(json),

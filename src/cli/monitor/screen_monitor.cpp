@@ -37,7 +37,7 @@ class ScreenMonitor {
  public:
   explicit ScreenMonitor(const AgentOptions& agent) : watch_(agent) { picture_.agent = agent.http; }
 
-  Outcome<ExitCode> run() {
+  terminal::Outcome<terminal::ExitCode> run() {
     while (!choices_.wants_end && !refusal_) {
       if (Clock::now() >= draw_at_) draw_now();
       wait();
@@ -47,12 +47,12 @@ class ScreenMonitor {
     }
     screen_.leave();
     if (refusal_) return std::unexpected(*refusal_);
-    return ExitCode::done;
+    return terminal::ExitCode::done;
   }
 
  private:
   void draw_now() {
-    const ScreenSize size = FullScreen::size();
+    const terminal::ScreenSize size = terminal::FullScreen::size();
     if (std::exchange(size_, size) != size) screen_.forget();
     scroll(choices_, rows_of(picture_, choices_), rows_in_sight(picture_, size_));
     screen_.show(draw(picture_, choices_, size_, std::chrono::system_clock::now()), colours_);
@@ -84,7 +84,7 @@ class ScreenMonitor {
   }
 
   void take_keys() {
-    std::vector<Key> keys;
+    std::vector<terminal::Key> keys;
     if (sources_[0].revents != 0) {
       std::array<char, 1024> bytes{};
       const ssize_t size = read(STDIN_FILENO, bytes.data(), bytes.size());
@@ -93,8 +93,8 @@ class ScreenMonitor {
     } else if (keys_.is_within_key()) {
       keys = keys_.finish();
     }
-    for (const Key& key : keys) {
-      if (key.kind == KeyKind::redraw) screen_.forget();
+    for (const terminal::Key& key : keys) {
+      if (key.kind == terminal::KeyKind::redraw) screen_.forget();
       press(choices_, key, picture_, rows_in_sight(picture_, size_));
       draw_at_ = Clock::now();
     }
@@ -119,21 +119,21 @@ class ScreenMonitor {
   AgentWatch watch_;
   Picture picture_;
   Choices choices_;
-  KeyReader keys_;
-  Colours colours_ = stdout_colours();
-  ScreenSize size_;
+  terminal::KeyReader keys_;
+  terminal::Colours colours_ = terminal::stdout_colours();
+  terminal::ScreenSize size_;
   Clock::time_point drawn_at_;
   Clock::time_point draw_at_;
-  std::optional<Failure> refusal_;
+  std::optional<terminal::Failure> refusal_;
   std::array<pollfd, 3> sources_{{{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0},
                                   {.fd = signals_.descriptor(), .events = POLLIN, .revents = 0},
                                   {.fd = watch_.descriptor(), .events = POLLIN, .revents = 0}}};
-  FullScreen screen_;
+  terminal::FullScreen screen_;
 };
 
 }  // namespace
 
-Outcome<ExitCode> run_on_screen(const AgentOptions& agent) {
+terminal::Outcome<terminal::ExitCode> run_on_screen(const AgentOptions& agent) {
   return ScreenMonitor(agent).run();
 }
 

@@ -10,6 +10,6 @@ namespace rollcall::cli::monitor {
 /// Shows the cluster full-screen until the user quits.
 ///
 /// Errors: what the agent said if it refuses to be asked. One that does not answer is waited for.
-Outcome<ExitCode> run_on_screen(const AgentOptions& agent);
+terminal::Outcome<terminal::ExitCode> run_on_screen(const AgentOptions& agent);
 
 }  // namespace rollcall::cli::monitor

@@ -42,8 +42,8 @@ std::size_t columns_of_names(const Picture& picture, const std::vector<Sentence>
   std::vector<std::size_t> names;
   std::size_t rest = 0;
   for (const Sentence& sentence : sentences) {
-    rest += width(with_names(picture, sentence.text, [&](std::string_view name) {
-      names.push_back(width(name));
+    rest += terminal::width(with_names(picture, sentence.text, [&](std::string_view name) {
+      names.push_back(terminal::width(name));
       return std::string();
     }));
   }
@@ -58,7 +58,7 @@ std::size_t columns_of_names(const Picture& picture, const std::vector<Sentence>
 }  // namespace
 
 std::string short_name(const Picture& picture, std::string_view name, std::size_t columns) {
-  if (width(name) <= columns) return std::string(name);
+  if (terminal::width(name) <= columns) return std::string(name);
   std::set<std::size_t> shared_bytes;
   for (const auto& [other, member] : picture.members) {
     if (other == name) continue;
@@ -67,8 +67,9 @@ std::string short_name(const Picture& picture, std::string_view name, std::size_
   }
   std::vector<std::size_t> places;
   places.reserve(shared_bytes.size());
-  for (const std::size_t bytes : shared_bytes) places.push_back(width(name.substr(0, bytes)));
-  return cut_around(name, columns, places);
+  for (const std::size_t bytes : shared_bytes)
+    places.push_back(terminal::width(name.substr(0, bytes)));
+  return terminal::cut_around(name, columns, places);
 }
 
 std::vector<Sentence> fitted(const Picture& picture, std::vector<Sentence> sentences,

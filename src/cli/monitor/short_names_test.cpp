@@ -22,21 +22,24 @@ class MonitorShortNamesTest : public testing::Test {
  protected:
   /// Twelve members of each form of name.
   MonitorShortNamesTest() {
-    Json members = Json::array();
+    terminal::Json members = terminal::Json::array();
     for (std::size_t i = 0; i < 120; ++i) {
       members.push_back(member_json(sample::host_name(i), i == 16 ? "failed" : "alive"));
     }
     take(picture_, Members{as<api::MemberList>({{"members", members}})}, noon);
-    Json failed = event_json(7, "member-failed", member_json(sample::host_name(16), "failed"));
+    terminal::Json failed =
+        event_json(7, "member-failed", member_json(sample::host_name(16), "failed"));
     failed["by"] = sample::host_name(26);
-    take(picture_, api::EventList{.events = as<std::vector<api::Event>>(Json::array({failed}))},
+    take(picture_,
+         api::EventList{.events = as<std::vector<api::Event>>(terminal::Json::array({failed}))},
          noon);
     picture_.self = sample::host_name(36);
     picture_.leader = sample::host_name(46);
   }
   [[nodiscard]] std::string screen(const Choices& choices) const {
     std::string text;
-    for (const ScreenLine& line : draw(picture_, choices, {.columns = 80, .lines = 24}, noon)) {
+    for (const terminal::ScreenLine& line :
+         draw(picture_, choices, {.columns = 80, .lines = 24}, noon)) {
       text += line.text() + "\n";
     }
     return text;
@@ -50,7 +53,7 @@ TEST_F(MonitorShortNamesTest, NoTwoMembersLookAlike) {
     std::set<std::string> shown;
     for (const auto& [name, member] : picture_.members) {
       const std::string text = short_name(picture_, name, columns);
-      EXPECT_LE(width(text), columns) << text;
+      EXPECT_LE(terminal::width(text), columns) << text;
       EXPECT_TRUE(shown.insert(text).second) << text << " in " << columns << " columns";
     }
   }
@@ -67,8 +70,10 @@ TEST_F(MonitorShortNamesTest, ASmallScreenTellsWhoFailedAndHowTheAgentIs) {
 }
 
 TEST_F(MonitorShortNamesTest, ShortensTheNameOfAMemberThatIsNoLongerListed) {
-  const Json removed = event_json(8, "member-reap", member_json(sample::host_name(206), "failed"));
-  take(picture_, api::EventList{.events = as<std::vector<api::Event>>(Json::array({removed}))},
+  const terminal::Json removed =
+      event_json(8, "member-reap", member_json(sample::host_name(206), "failed"));
+  take(picture_,
+       api::EventList{.events = as<std::vector<api::Event>>(terminal::Json::array({removed}))},
        noon);
   ASSERT_EQ(picture_.find(sample::host_name(206)), nullptr);
 

@@ -35,14 +35,15 @@ std::string phase_sentence(const Picture& picture) {
 std::vector<Sentence> counts_of(const Picture& picture) {
   const std::size_t left = picture.count("left") + picture.count("gone");
   const std::size_t all = picture.members.size() - left;
-  std::vector<Sentence> counts{{counted(all, "member"), Paint::bold}};
+  std::vector<Sentence> counts{{counted(all, "member"), terminal::Paint::bold}};
   for (const auto& [state, word] : {std::pair("failed", " failed"),
                                     {"suspect", " suspected"},
                                     {"alive", " alive"},
                                     {"left", " left"},
                                     {"gone", " gone"}}) {
     const std::size_t count = picture.count(state);
-    if (count > 0) counts.push_back({std::to_string(count) + word, paint_of_state(state)});
+    if (count > 0)
+      counts.push_back({std::to_string(count) + word, terminal::paint_of_state(state)});
   }
   return counts;
 }
@@ -54,7 +55,7 @@ std::vector<Sentence> facts_of(const Picture& picture) {
     // Without a majority nobody knows whether it still leads.
     const bool is_led = !picture.leader.empty() && picture.trouble.empty();
     facts.push_back(is_led ? Sentence{"leader " + picture.leader + ", view " + picture.view}
-                           : Sentence{"no leader", Paint::red});
+                           : Sentence{"no leader", terminal::Paint::red});
   }
   facts.push_back({"detector " + picture.detector +
                    (picture.suspicion == "disabled" ? ", without suspicion" : "")});
@@ -62,7 +63,7 @@ std::vector<Sentence> facts_of(const Picture& picture) {
   facts.push_back(is_healthy ? Sentence{"agent " + picture.self + " healthy"}
                              : Sentence{"agent " + picture.self + " degraded (health " +
                                             std::to_string(picture.health) + ", 0 is best)",
-                                        Paint::yellow});
+                                        terminal::Paint::yellow});
   return facts;
 }
 
@@ -70,17 +71,17 @@ std::vector<Sentence> alerts_of(const Picture& picture) {
   std::vector<Sentence> alerts;
   if (picture.why_lost) {
     const std::string since =
-        picture.has_begun ? " at " + clock_text(picture.answered_at).substr(0, 8) : "";
+        picture.has_begun ? " at " + terminal::clock_text(picture.answered_at).substr(0, 8) : "";
     alerts.push_back(
-        {"lost the agent" + since + ", trying again: " + *picture.why_lost, Paint::red});
+        {"lost the agent" + since + ", trying again: " + *picture.why_lost, terminal::Paint::red});
     return alerts;
   }
   if (std::string phase = phase_sentence(picture); !phase.empty()) {
-    alerts.push_back({std::move(phase), Paint::yellow});
+    alerts.push_back({std::move(phase), terminal::Paint::yellow});
   }
   // One that is shut out has no log because of that.
   const bool has_trouble = !picture.trouble.empty() && !picture.shut_out;
-  if (has_trouble) alerts.push_back({picture.trouble, Paint::yellow});
+  if (has_trouble) alerts.push_back({picture.trouble, terminal::Paint::yellow});
   return alerts;
 }
 

@@ -7,18 +7,18 @@
 
 namespace rollcall::cli {
 
-Failure failure_of(const agent::ConfigProblems& problems, const std::string& what) {
-  Failure failure{.code = ExitCode::usage, .what = what};
+terminal::Failure failure_of(const agent::ConfigProblems& problems, const std::string& what) {
+  terminal::Failure failure{.code = terminal::ExitCode::usage, .what = what};
   for (const agent::ConfigProblem& problem : problems) failure.add_problem(to_text(problem));
   return failure;
 }
 
-Outcome<agent::Config> config_of_flags(const std::vector<std::string>& flags,
-                                       const std::string& what, const std::string& todo) {
+terminal::Outcome<agent::Config> config_of_flags(const std::vector<std::string>& flags,
+                                                 const std::string& what, const std::string& todo) {
   const auto nothing = [](const std::string&) -> std::optional<std::string> { return {}; };
   auto config = agent::load_config(agent::parse_flags(flags), nothing, {});
   if (config) return *std::move(config);
-  return bad_usage(what, to_text(config.error().front()), todo);
+  return terminal::bad_usage(what, to_text(config.error().front()), todo);
 }
 
 }  // namespace rollcall::cli

@@ -11,10 +11,10 @@
 namespace rollcall::cli {
 
 /// All that is wrong with a configuration: the first problem in the message, the others below.
-Failure failure_of(const agent::ConfigProblems& problems, const std::string& what);
+terminal::Failure failure_of(const agent::ConfigProblems& problems, const std::string& what);
 
 /// What an agent would make of these flags, without the environment. Errors: the first problem.
-Outcome<agent::Config> config_of_flags(const std::vector<std::string>& flags,
-                                       const std::string& what, const std::string& todo);
+terminal::Outcome<agent::Config> config_of_flags(const std::vector<std::string>& flags,
+                                                 const std::string& what, const std::string& todo);
 
 }  // namespace rollcall::cli

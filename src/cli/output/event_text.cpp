@@ -14,11 +14,11 @@
 namespace rollcall::cli {
 namespace {
 
-Paint paint_of_event(const std::string& type) {
-  if (type == "member-join" || type == "member-alive") return Paint::green;
-  if (type == "member-suspect" || type == "protocol-warning") return Paint::yellow;
-  if (type == "member-failed" || type == "name-conflict") return Paint::red;
-  return Paint::none;
+terminal::Paint paint_of_event(const std::string& type) {
+  if (type == "member-join" || type == "member-alive") return terminal::Paint::green;
+  if (type == "member-suspect" || type == "protocol-warning") return terminal::Paint::yellow;
+  if (type == "member-failed" || type == "name-conflict") return terminal::Paint::red;
+  return terminal::Paint::none;
 }
 
 /// "version 3 to 4: detector pingack to gossip, suspicion-time auto to 1s"
@@ -39,12 +39,12 @@ std::string view_text(const View& view) {
 }
 
 std::string padded(const std::string& text, std::size_t columns) {
-  return text + std::string(columns - std::min(columns, width(text)), ' ');
+  return text + std::string(columns - std::min(columns, terminal::width(text)), ' ');
 }
 
 }  // namespace
 
-std::string event_line(const std::string& data, Colours colours) {
+std::string event_line(const std::string& data, terminal::Colours colours) {
   constexpr std::size_t index_columns = 5;
   constexpr std::size_t type_columns = 15;
   constexpr std::size_t name_columns = 12;
@@ -56,11 +56,11 @@ std::string event_line(const std::string& data, Colours colours) {
   }
   if (event.user) message = event.user->name + " " + event.user->payload;
 
-  std::string line = clock_text(event.time) + "  ";
+  std::string line = terminal::clock_text(event.time) + "  ";
   line += padded(fmt::format("#{}", event.index), index_columns) + "  ";
-  line +=
-      painted(padded(printable(event.type), type_columns), paint_of_event(event.type), colours) +
-      "  ";
+  line += terminal::painted(padded(printable(event.type), type_columns), paint_of_event(event.type),
+                            colours) +
+          "  ";
   line +=
       padded(printable(event.member->name), name_columns) + "  " + printable(event.member->address);
   if (!event.by.empty()) line += "  by " + printable(event.by);

@@ -10,6 +10,6 @@ namespace rollcall::cli {
 
 /// One event of the stream as a line for people: time, index, type, member, cause and reason. Text
 /// that is not an agent's event is shown as it is.
-std::string event_line(const std::string& data, Colours colours);
+std::string event_line(const std::string& data, terminal::Colours colours);
 
 }  // namespace rollcall::cli

@@ -20,12 +20,12 @@ class SparseTable {
   struct Heading {
     std::string title;
     Shown shown = Shown::if_used;
-    Align align = Align::left;
+    terminal::Align align = terminal::Align::left;
   };
 
   explicit SparseTable(std::vector<Heading> headings) : headings_(std::move(headings)) {}
 
-  void add(std::vector<Cell> row) {
+  void add(std::vector<terminal::Cell> row) {
     for (std::size_t i = 0; i < row.size(); ++i) {
       if (row[i].text.empty()) continue;
       headings_[i].shown = Shown::always;
@@ -33,14 +33,14 @@ class SparseTable {
     rows_.push_back(std::move(row));
   }
 
-  [[nodiscard]] std::string text(Colours colours) const {
-    std::vector<Column> columns;
+  [[nodiscard]] std::string text(terminal::Colours colours) const {
+    std::vector<terminal::Column> columns;
     for (const Heading& one : headings_) {
       if (one.shown == Shown::always) columns.push_back({one.title, one.align});
     }
-    Table table(std::move(columns));
-    for (const std::vector<Cell>& row : rows_) {
-      std::vector<Cell> cells;
+    terminal::Table table(std::move(columns));
+    for (const std::vector<terminal::Cell>& row : rows_) {
+      std::vector<terminal::Cell> cells;
       for (std::size_t i = 0; i < row.size(); ++i) {
         if (headings_[i].shown == Shown::always) cells.push_back(row[i]);
       }
@@ -51,12 +51,12 @@ class SparseTable {
 
  private:
   std::vector<Heading> headings_;
-  std::vector<std::vector<Cell>> rows_;
+  std::vector<std::vector<terminal::Cell>> rows_;
 };
 
 /// Another host's clock may be ahead of this one's.
 std::string time_since(const std::optional<WallTime>& then, WallTime now) {
-  return then ? age_text(std::max(now - *then, WallTime::duration::zero())) : "";
+  return then ? terminal::age_text(std::max(now - *then, WallTime::duration::zero())) : "";
 }
 
 std::string count_unless_zero(std::uint64_t count) {
@@ -72,19 +72,19 @@ const char* role_in(const api::Group& group, bool leads) {
 }  // namespace
 
 std::string groups_text(const std::vector<api::GroupSummary>& groups, WallTime now,
-                        Colours colours) {
+                        terminal::Colours colours) {
   using enum SparseTable::Shown;
   SparseTable table({{"GROUP", always},
-                     {"VIEW", always, Align::right},
+                     {"VIEW", always, terminal::Align::right},
                      {"LEADER", always},
-                     {"MEMBERS", always, Align::right},
+                     {"MEMBERS", always, terminal::Align::right},
                      {"AGENT"},
                      {"TOKEN"},
-                     {"HELD", if_used, Align::right},
-                     {"WAITERS", if_used, Align::right},
-                     {"WAITED", if_used, Align::right},
+                     {"HELD", if_used, terminal::Align::right},
+                     {"WAITERS", if_used, terminal::Align::right},
+                     {"WAITED", if_used, terminal::Align::right},
                      {"PROBLEM"},
-                     {"HOLDS", if_used, Align::right},
+                     {"HOLDS", if_used, terminal::Align::right},
                      {"IDS"}});
   for (api::GroupSummary group : groups) {
     if (group.shards > 0) {  // its first worker holds no more than any other
@@ -94,37 +94,39 @@ std::string groups_text(const std::vector<api::GroupSummary>& groups, WallTime n
     table.add({group.group, std::to_string(group.view), group.leader, std::to_string(group.members),
                group.agent, group.token_name, time_since(group.held_since, now),
                count_unless_zero(group.waiters), time_since(group.waiting_since, now),
-               Cell(group.problem, group.problem == "draining" ? Paint::yellow : Paint::red),
+               terminal::Cell(group.problem, group.problem == "draining" ? terminal::Paint::yellow
+                                                                         : terminal::Paint::red),
                group.ids.empty() ? "" : std::to_string(group.holds), joined(group.ids, ",")});
   }
   return table.text(colours);
 }
 
 std::string group_members_text(const api::Group& group, const ShownPairs& meta, WallTime now,
-                               Colours colours) {
+                               terminal::Colours colours) {
   using enum SparseTable::Shown;
   SparseTable table({{"ID", always},
                      {"ROLE", always},
                      {"ADDRESS", always},
-                     {"SINCE", always, Align::right},
-                     {"TTL", always, Align::right},
+                     {"SINCE", always, terminal::Align::right},
+                     {"TTL", always, terminal::Align::right},
                      {"RESPONSIBLE"},
                      {"AGENT"},
                      {"TOKEN"},
-                     {"HELD", if_used, Align::right},
-                     {"WAITED", if_used, Align::right},
+                     {"HELD", if_used, terminal::Align::right},
+                     {"WAITED", if_used, terminal::Align::right},
                      {"STATE"},
                      {"META", always}});
   std::uint32_t place = 0;
   for (const api::GroupMember& member : group.members) {
     const bool leads = group.shards == 0 && ++place <= group.limit;
     const bool waits = group.shards == 0 && !leads;
-    table.add({Cell(member.id, leads ? Paint::bold : Paint::none), role_in(group, leads),
-               member.address, std::to_string(member.since),
+    table.add({terminal::Cell(member.id, leads ? terminal::Paint::bold : terminal::Paint::none),
+               role_in(group, leads), member.address, std::to_string(member.since),
                member.ttl == Duration::zero() ? "-" : duration_text(member.ttl),
                member.check ? member.responsible : "", member.agent, member.token_name,
                time_since(member.held_since, now), waits ? time_since(member.joined_at, now) : "",
-               Cell(member.draining ? "draining" : "", Paint::yellow), meta.text(*member.meta)});
+               terminal::Cell(member.draining ? "draining" : "", terminal::Paint::yellow),
+               meta.text(*member.meta)});
   }
   return table.text(colours);
 }

@@ -15,8 +15,8 @@
 namespace rollcall::cli {
 
 std::string groups_text(const std::vector<api::GroupSummary>& groups, WallTime now,
-                        Colours colours);
+                        terminal::Colours colours);
 std::string group_members_text(const api::Group& group, const ShownPairs& meta, WallTime now,
-                               Colours colours);
+                               terminal::Colours colours);
 
 }  // namespace rollcall::cli

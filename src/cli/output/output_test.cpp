@@ -14,7 +14,7 @@ namespace rollcall::cli {
 namespace {
 
 TEST(CliProperties, ShowsWhateverTheAgentSays) {
-  const Json status = Json::parse(
+  const terminal::Json status = terminal::Json::parse(
       R"({"name":"n1","uptime_s":1.5,"tags":{"rack":"r1"},"empty":{},"seeds":["a","b"],"x":null,"y":""})");
 
   EXPECT_EQ(properties_text(status),
@@ -34,10 +34,10 @@ TEST(CliEvents, AreOneLineEach) {
       R"({"index":12,"time":"2025-01-31T12:00:00.250Z","type":"member-failed",)"
       R"("member":{"name":"n3","address":"10.0.0.3:7420"},"by":"n1","message":"no \u001b answer"})";
 
-  EXPECT_EQ(event_line(data, Colours::off),
+  EXPECT_EQ(event_line(data, terminal::Colours::off),
             "12:00:00.250  #12    member-failed    n3            10.0.0.3:7420  by n1  "
             "no \\x1B answer");
-  EXPECT_EQ(event_line("not JSON \x1B", Colours::off), "not JSON \\x1B");
+  EXPECT_EQ(event_line("not JSON \x1B", terminal::Colours::off), "not JSON \\x1B");
 }
 
 TEST(CliEvents, SayWhichSettingsChanged) {
@@ -50,13 +50,13 @@ TEST(CliEvents, SayWhichSettingsChanged) {
       R"({"name":"detector","from":"pingack","to":"gossip"},)"
       R"({"name":"suspicion-time","from":"auto","to":"1s"}]}})";
 
-  EXPECT_EQ(event_line(data, Colours::off),
+  EXPECT_EQ(event_line(data, terminal::Colours::off),
             "12:00:00.250  #4     protocol-changed  n1            10.0.0.1:7420  by n2  "
             "version 0 to 1: detector pingack to gossip, suspicion-time auto to 1s");
 }
 
 TEST(CliFailures, ListAllThatIsWrong) {
-  const Failure failure = failure_of_status(
+  const terminal::Failure failure = failure_of_status(
       400,
       R"({"error":{"code":"invalid-value","message":"x","field":"a","problems":[)"
       R"({"field":"a","message":"no such key"},{"field":"b","message":"found 'c'"}]}})",
@@ -66,23 +66,23 @@ TEST(CliFailures, ListAllThatIsWrong) {
 }
 
 TEST(CliFailures, RepeatTheAgentsOwnWords) {
-  const Failure refused = failure_of_status(
+  const terminal::Failure refused = failure_of_status(
       409,
       R"({"error":{"code":"not-allowed","message":"n1 is alive; only failed members can be forced out"}})",
       "force-leave");
-  const Failure foreign = failure_of_status(500, "<html>", "members");
+  const terminal::Failure foreign = failure_of_status(500, "<html>", "members");
 
   EXPECT_EQ(to_text(refused),
             "rollcall: force-leave: n1 is alive; only failed members can be forced out\n");
-  EXPECT_EQ(refused.code, ExitCode::refused);
+  EXPECT_EQ(refused.code, terminal::ExitCode::refused);
   EXPECT_EQ(to_text(foreign), "rollcall: members: the agent answered with HTTP status 500\n");
 }
 
 TEST(CliFailures, NameTheFieldThatIsWrong) {
-  const Failure failure = failure_of_status(
+  const terminal::Failure failure = failure_of_status(
       400, R"({"error":{"code":"invalid-value","message":"1ms is not allowed","field":"ttl"}})",
       "group join");
-  const Failure nobody = failure_of_status(
+  const terminal::Failure nobody = failure_of_status(
       404, R"({"error":{"code":"unknown-member","message":"g has no member a","field":"id"}})",
       "group leave");
 
@@ -106,7 +106,8 @@ TEST(CliStaleness, IsToldWhereItMatters) {
 }
 
 TEST(CliFailures, ShowDetailsBelow) {
-  const Failure failure{.what = "node1", .why = "ended", .todo = "mend it", .details = {"a\x1B"}};
+  const terminal::Failure failure{
+      .what = "node1", .why = "ended", .todo = "mend it", .details = {"a\x1B"}};
 
   EXPECT_EQ(to_text(failure), "rollcall: node1: ended; mend it\n    a\\x1B\n");
 }

@@ -18,13 +18,13 @@ namespace {
 using Property = std::pair<std::string, std::string>;
 
 /// A string as it is, anything else as JSON.
-std::string value_text(const Json& value) {
+std::string value_text(const terminal::Json& value) {
   return value.is_string() ? value.get<std::string>()
-                           : value.dump(-1, ' ', false, Json::error_handler_t::replace);
+                           : value.dump(-1, ' ', false, terminal::Json::error_handler_t::replace);
 }
 
 /// Shows an element of an array. The use of a limit reads "groups 12 of 250000".
-std::string element_text(const Json& value) {
+std::string element_text(const terminal::Json& value) {
   if (!value.contains("name") || !value.contains("used") || !value.contains("limit")) {
     return value_text(value);
   }
@@ -33,7 +33,8 @@ std::string element_text(const Json& value) {
 }
 
 /// Two levels are all that agents send; deeper ones stay JSON.
-void collect(const Json& object, const std::string& prefix, std::vector<Property>& properties) {
+void collect(const terminal::Json& object, const std::string& prefix,
+             std::vector<Property>& properties) {
   for (const auto& [key, value] : object.items()) {
     if (value.is_object() && prefix.empty() && !value.empty()) {
       collect(value, key + ".", properties);
@@ -49,21 +50,22 @@ void collect(const Json& object, const std::string& prefix, std::vector<Property
 
 }  // namespace
 
-std::string properties_text(const Json& object) {
+std::string properties_text(const terminal::Json& object) {
   if (!object.is_object()) return value_text(object) + "\n";
   std::vector<Property> properties;
   collect(object, "", properties);
   std::size_t widest = 0;
-  for (const auto& [name, value] : properties) widest = std::max(widest, width(name));
+  for (const auto& [name, value] : properties) widest = std::max(widest, terminal::width(name));
   std::string text;
   for (const auto& [name, value] : properties) {
-    text += printable(name) + std::string(widest - width(name) + 2, ' ') + printable(value) + "\n";
+    text += printable(name) + std::string(widest - terminal::width(name) + 2, ' ') +
+            printable(value) + "\n";
   }
   return text;
 }
 
 void print_properties(const std::string& json) {
-  std::cout << properties_text(Json::parse(json));
+  std::cout << properties_text(terminal::Json::parse(json));
 }
 
 }  // namespace rollcall::cli

@@ -17,29 +17,30 @@ constexpr std::size_t ranges_shown_max = 6;
 /// A shorter wait for a release gets no advice.
 constexpr std::chrono::seconds stuck_time_min{2};
 
-Cell worker_state_cell(ShardMap::WorkerState state) {
+terminal::Cell worker_state_cell(ShardMap::WorkerState state) {
   switch (state) {
     case ShardMap::WorkerState::draining:
-      return {"draining", Paint::yellow};
+      return {"draining", terminal::Paint::yellow};
     case ShardMap::WorkerState::condemned:
-      return {"condemned", Paint::red};
+      return {"condemned", terminal::Paint::red};
     case ShardMap::WorkerState::active:
       break;
   }
-  return {"active", Paint::green};
+  return {"active", terminal::Paint::green};
 }
 
-Cell address_cell(const ShardMap::Worker& worker) {
+terminal::Cell address_cell(const ShardMap::Worker& worker) {
   return worker.address.empty() ? "-" : worker.address;
 }
 
-Cell stuck_cell(std::uint32_t asked, Duration stuck_for) {
+terminal::Cell stuck_cell(std::uint32_t asked, Duration stuck_for) {
   if (asked == 0) return "-";
-  return {age_text(stuck_for), stuck_for < stuck_time_min ? Paint::none : Paint::yellow};
+  return {terminal::age_text(stuck_for),
+          stuck_for < stuck_time_min ? terminal::Paint::none : terminal::Paint::yellow};
 }
 
-Cell red_unless_zero(std::uint32_t count) {
-  return {fmt::to_string(count), count > 0 ? Paint::red : Paint::none};
+terminal::Cell red_unless_zero(std::uint32_t count) {
+  return {fmt::to_string(count), count > 0 ? terminal::Paint::red : terminal::Paint::none};
 }
 
 /// A line, or nothing if the worker needs no attention.
@@ -53,7 +54,7 @@ std::string advice_on_worker(const std::string& group, const ShardMap::Worker& w
   return fmt::format(
       "{0} has released nothing for {1}, and is condemned when its hand-over time is up. Restart "
       "it, or condemn it now: rollcall group remove {2} {0}\n",
-      worker.id, age_text(worker.stuck_for), group);
+      worker.id, terminal::age_text(worker.stuck_for), group);
 }
 
 }  // namespace
@@ -77,16 +78,16 @@ const ShardMap::Worker* find_worker(const ShardMap& map, const std::string& id) 
   return found == map.workers.end() ? nullptr : &*found;
 }
 
-std::string shard_groups_text(const api::ShardSummaries& list, Colours colours) {
-  constexpr Align right = Align::right;
-  Table table({{"GROUP"},
-               {"SHARDS", right},
-               {"UNOWNED", right},
-               {"WORKERS", right},
-               {"CONDEMNED", right},
-               {"ASKED", right},
-               {"STUCK", right},
-               {"MOVES", right}});
+std::string shard_groups_text(const api::ShardSummaries& list, terminal::Colours colours) {
+  constexpr terminal::Align right = terminal::Align::right;
+  terminal::Table table({{"GROUP"},
+                         {"SHARDS", right},
+                         {"UNOWNED", right},
+                         {"WORKERS", right},
+                         {"CONDEMNED", right},
+                         {"ASKED", right},
+                         {"STUCK", right},
+                         {"MOVES", right}});
   for (const api::ShardSummary& one : list.groups) {
     table.add({one.group, fmt::to_string(one.shards), red_unless_zero(one.unowned),
                fmt::to_string(one.workers), red_unless_zero(one.condemned),
@@ -96,20 +97,20 @@ std::string shard_groups_text(const api::ShardSummaries& list, Colours colours) 
   return table.text(colours);
 }
 
-std::string workers_text(const ShardMap& map, Colours colours) {
+std::string workers_text(const ShardMap& map, terminal::Colours colours) {
   std::map<std::string_view, std::vector<std::uint32_t>> owned;
   std::map<std::string_view, std::vector<std::uint32_t>> asked;
   for (const ShardMap::Shard& shard : map.shards) {
     owned[shard.owner].push_back(shard.shard);
     if (shard.is_asked) asked[shard.owner].push_back(shard.shard);
   }
-  Table table({{"WORKER"},
-               {"STATE"},
-               {"ADDRESS"},
-               {"SHARDS", Align::right},
-               {"OWNS"},
-               {"ASKED"},
-               {"STUCK", Align::right}});
+  terminal::Table table({{"WORKER"},
+                         {"STATE"},
+                         {"ADDRESS"},
+                         {"SHARDS", terminal::Align::right},
+                         {"OWNS"},
+                         {"ASKED"},
+                         {"STUCK", terminal::Align::right}});
   std::string advice;
   for (const ShardMap::Worker& worker : map.workers) {
     table.add({worker.id, worker_state_cell(worker.state), address_cell(worker),
@@ -126,16 +127,20 @@ std::string workers_text(const ShardMap& map, Colours colours) {
 }
 
 std::string shards_text(const ShardMap& map, const std::vector<ShardMap::Shard>& shards,
-                        Colours colours) {
-  Table table(
-      {{"SHARD", Align::right}, {"OWNER"}, {"ADDRESS"}, {"TOKEN", Align::right}, {"STATE"}});
+                        terminal::Colours colours) {
+  terminal::Table table({{"SHARD", terminal::Align::right},
+                         {"OWNER"},
+                         {"ADDRESS"},
+                         {"TOKEN", terminal::Align::right},
+                         {"STATE"}});
   for (const ShardMap::Shard& shard : shards) {
     const std::string number = fmt::to_string(shard.shard);
     if (const ShardMap::Worker* const owner = find_worker(map, shard.owner)) {
       table.add({number, owner->id, address_cell(*owner), fmt::to_string(shard.token),
-                 shard.is_asked ? Cell("asked", Paint::yellow) : Cell("owned")});
+                 shard.is_asked ? terminal::Cell("asked", terminal::Paint::yellow)
+                                : terminal::Cell("owned")});
     } else {
-      table.add({number, "-", "-", "-", Cell("unowned", Paint::red)});
+      table.add({number, "-", "-", "-", terminal::Cell("unowned", terminal::Paint::red)});
     }
   }
   return table.text(colours);

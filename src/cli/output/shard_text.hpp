@@ -19,11 +19,11 @@ std::string ranges_text(const std::vector<std::uint32_t>& numbers);
 const ShardMap::Worker* find_worker(const ShardMap& map, const std::string& id);
 
 /// A row for each group.
-std::string shard_groups_text(const api::ShardSummaries& list, Colours colours);
+std::string shard_groups_text(const api::ShardSummaries& list, terminal::Colours colours);
 /// A row for each worker, and then a line for each thing that needs attention.
-std::string workers_text(const ShardMap& map, Colours colours);
+std::string workers_text(const ShardMap& map, terminal::Colours colours);
 /// A row for each of these shards of the map.
 std::string shards_text(const ShardMap& map, const std::vector<ShardMap::Shard>& shards,
-                        Colours colours);
+                        terminal::Colours colours);
 
 }  // namespace rollcall::cli

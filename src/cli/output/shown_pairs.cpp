@@ -28,7 +28,7 @@ std::string ShownPairs::text(const Tags& pairs) const {
   for (const auto& [key, value] : pairs) {
     if (!keys.empty() && std::ranges::find(keys, key) == keys.end()) continue;
     text.append(text.empty() ? "" : " ").append(key).append("=");
-    text += cut_to(value, value_columns_max);
+    text += terminal::cut_to(value, value_columns_max);
   }
   return text;
 }

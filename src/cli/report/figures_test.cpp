@@ -151,11 +151,11 @@ TEST(ReportFiguresTest, PassOverARestart) {
 
 TEST(ReportFiguresTest, AreShownToPeopleAndPrograms) {
   const Figures figures = figures_of(recording());
-  const std::string text = figures_text(figures, Colours::off);
+  const std::string text = figures_text(figures, terminal::Colours::off);
   EXPECT_THAT(text,
               AllOf(HasSubstr("first to know"), HasSubstr("2 ms (<b>)"_named),
                     HasSubstr("all 2 knew"), HasSubstr("3 ms (<a>)"_named), HasSubstr("100 B/s")));
-  const Json json = figures_json(figures);
+  const terminal::Json json = figures_json(figures);
   EXPECT_EQ(json["crash"]["detected"][0].dump(), R"({"member":"<b>","after_ms":2.0})"_named);
   EXPECT_EQ(json["members"][0]["cpu_percent"], 1.0);
   EXPECT_THAT(figures_page(figures), AllOf(HasSubstr("Who knew when"), Not(HasSubstr("http"))));
@@ -163,7 +163,7 @@ TEST(ReportFiguresTest, AreShownToPeopleAndPrograms) {
 
 TEST(ReportFiguresTest, OfNobodyAreEmpty) {
   const Figures figures = figures_of({.begun = begin, .ended = begin + 3s});
-  EXPECT_THAT(figures_text(figures, Colours::off), HasSubstr("0 members for 3 s"));
+  EXPECT_THAT(figures_text(figures, terminal::Colours::off), HasSubstr("0 members for 3 s"));
   EXPECT_THAT(figures_page(figures), HasSubstr("0 members"));
   EXPECT_EQ(percentile({}, 0.5), 0);
 }

@@ -11,10 +11,10 @@
 /// What was measured, for people, for programs and for browsers.
 namespace rollcall::cli::report {
 
-std::string figures_text(const Figures& figures, Colours colours);
+std::string figures_text(const Figures& figures, terminal::Colours colours);
 /// The same without the table of members.
-std::string summary_text(const Figures& figures, Colours colours);
-Json figures_json(const Figures& figures);
+std::string summary_text(const Figures& figures, terminal::Colours colours);
+terminal::Json figures_json(const Figures& figures);
 /// A page that needs nothing from elsewhere.
 std::string figures_page(const Figures& figures);
 

@@ -15,8 +15,8 @@ double rounded(double value) {
   return std::round(value * 1000) / 1000;
 }
 
-Json members_json(const std::vector<MemberFigures>& members) {
-  Json list = Json::array();
+terminal::Json members_json(const std::vector<MemberFigures>& members) {
+  terminal::Json list = terminal::Json::array();
   for (const MemberFigures& member : members) {
     list.push_back({{"name", member.name},
                     {"datagrams_sent_per_s", rounded(member.usage.datagrams_sent)},
@@ -29,8 +29,8 @@ Json members_json(const std::vector<MemberFigures>& members) {
   return list;
 }
 
-Json accusations_json(const std::vector<Accusation>& accusations) {
-  Json list = Json::array();
+terminal::Json accusations_json(const std::vector<Accusation>& accusations) {
+  terminal::Json list = terminal::Json::array();
   for (const Accusation& one : accusations) {
     list.push_back(
         {{"member", one.member}, {"time", agent::time_text(one.time)}, {"seen_by", one.seen_by}});
@@ -38,9 +38,9 @@ Json accusations_json(const std::vector<Accusation>& accusations) {
   return list;
 }
 
-Json crash_json(const std::optional<CrashFigures>& crash) {
+terminal::Json crash_json(const std::optional<CrashFigures>& crash) {
   if (!crash) return nullptr;
-  Json detections = Json::array();
+  terminal::Json detections = terminal::Json::array();
   for (const Detection& one : crash->detections) {
     detections.push_back({{"member", one.observer}, {"after_ms", rounded(one.after.count())}});
   }
@@ -53,7 +53,7 @@ Json crash_json(const std::optional<CrashFigures>& crash) {
 
 }  // namespace
 
-Json figures_json(const Figures& figures) {
+terminal::Json figures_json(const Figures& figures) {
   return {{"begun", agent::time_text(figures.begun)},
           {"duration_s", rounded(figures.duration.count())},
           {"crash", crash_json(figures.crash)},

@@ -89,8 +89,8 @@ std::string members_table(const std::vector<MemberFigures>& members) {
 
 std::string figures_page(const Figures& figures) {
   std::string body = "<p class=\"kicker\">rollcall</p>\n<h1>A cluster, measured</h1>\n" +
-                     tiles(figures) + "<pre>" + escaped(summary_text(figures, Colours::off)) +
-                     "</pre>\n";
+                     tiles(figures) + "<pre>" +
+                     escaped(summary_text(figures, terminal::Colours::off)) + "</pre>\n";
   if (figures.crash && !figures.crash->detections.empty()) {
     body += picture(detection_plot(*figures.crash));
   }

@@ -81,8 +81,8 @@ Account account_in(const ReportAnswer& told) {
 
 /// Asks each member for its account of itself, with the events of that time. The time of the round
 /// is that of the agent's own account, which it gives before any other member hears the question.
-Outcome<WallTime> ask_round(const AgentOptions& agent, const std::string& self,
-                            std::chrono::seconds back, Recording& recording) {
+terminal::Outcome<WallTime> ask_round(const AgentOptions& agent, const std::string& self,
+                                      std::chrono::seconds back, Recording& recording) {
   std::map<std::string, WallTime> heard;
   std::map<std::string, Account> round;
   recording.silent.clear();
@@ -104,9 +104,9 @@ Outcome<WallTime> ask_round(const AgentOptions& agent, const std::string& self,
   if (!asked) return std::unexpected(asked.error());
   const auto own = round.find(self);
   if (own == round.end()) {
-    return refused("report",
-                   "the agent at " + agent.http + " gave no figures: " + recording.silent[self],
-                   "ask another with --http HOST:PORT");
+    return terminal::refused(
+        "report", "the agent at " + agent.http + " gave no figures: " + recording.silent[self],
+        "ask another with --http HOST:PORT");
   }
   const WallTime time = own->second.time;
   for (auto& [name, account] : round) {
@@ -168,12 +168,13 @@ class LifeWatch {
   std::jthread thread_;
 };
 
-Outcome<Crash> make_crash(const AgentOptions& agent, const Plan& plan, const Recording& recording) {
+terminal::Outcome<Crash> make_crash(const AgentOptions& agent, const Plan& plan,
+                                    const Recording& recording) {
   const auto accounts = recording.accounts.find(plan.victim);
   LifeWatch watch(agent, plan.victim);
   if (accounts == recording.accounts.end() || !watch.has_begun()) {
-    return refused("report", "--crash: '" + plan.victim + "' does not answer",
-                   "see 'rollcall members' for those that are alive");
+    return terminal::refused("report", "--crash: '" + plan.victim + "' does not answer",
+                             "see 'rollcall members' for those that are alive");
   }
   const Clock::time_point begun = Clock::now();
   const auto is_over = [&watch, begun] {
@@ -185,7 +186,7 @@ Outcome<Crash> make_crash(const AgentOptions& agent, const Plan& plan, const Rec
   Clock::time_point killed = Clock::now();
   const auto end = watch.end_within(death_time);
   if (!end) {
-    return refused(
+    return terminal::refused(
         "report",
         "'" + plan.victim + "' still runs " + std::to_string(death_time / 1s) + " s after the kill",
         "the command behind '--' must end its process at once");
@@ -201,7 +202,7 @@ Outcome<Crash> make_crash(const AgentOptions& agent, const Plan& plan, const Rec
 
 }  // namespace
 
-Outcome<Recording> record(const AgentOptions& agent, const Plan& plan) {
+terminal::Outcome<Recording> record(const AgentOptions& agent, const Plan& plan) {
   const milliseconds interval =
       std::clamp(plan.duration / rounds_wanted, interval_min, interval_max);
   const Clock::time_point begun = Clock::now();

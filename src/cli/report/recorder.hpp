@@ -14,7 +14,7 @@ namespace rollcall::cli::report {
 
 /// Does what makes a member crash; waits until it is done, or `is_over` says that there is nothing
 /// to wait for.
-using Kill = std::function<Outcome<void>(const std::function<bool()>& is_over)>;
+using Kill = std::function<terminal::Outcome<void>(const std::function<bool()>& is_over)>;
 
 struct Plan {
   std::chrono::milliseconds duration{60'000};
@@ -28,6 +28,6 @@ struct Plan {
 /// Errors: the agent does not answer at first, or the member did not crash. What goes wrong later
 /// is
 ///         only missing in the recording.
-Outcome<Recording> record(const AgentOptions& agent, const Plan& plan);
+terminal::Outcome<Recording> record(const AgentOptions& agent, const Plan& plan);
 
 }  // namespace rollcall::cli::report

@@ -43,11 +43,11 @@ struct Options {
 
 /// Runs the command until it ends or there is nothing more to wait for. What it prints goes to
 /// stderr, where it does not disturb the report.
-Outcome<void> run_command(const std::vector<std::string>& command,
-                          const std::function<bool()>& is_over) {
+terminal::Outcome<void> run_command(const std::vector<std::string>& command,
+                                    const std::function<bool()>& is_over) {
   const auto child = os::spawn({.arguments = command, .output = STDERR_FILENO});
   if (!child) {
-    return refused(
+    return terminal::refused(
         "report", "'" + command.front() + "' cannot be run: " + launcher::error_text(child.error()),
         "name a command that ends the process of --crash");
   }
@@ -63,8 +63,8 @@ Outcome<void> run_command(const std::vector<std::string>& command,
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
   const std::string how = WIFEXITED(status) ? "code " + std::to_string(WEXITSTATUS(status))
                                             : "signal " + std::to_string(WTERMSIG(status));
-  return refused("report", "'" + command.front() + "' ended with " + how,
-                 "it must end the process of --crash, and then succeed");
+  return terminal::refused("report", "'" + command.front() + "' ended with " + how,
+                           "it must end the process of --crash, and then succeed");
 }
 
 /// A cluster of `rollcall cluster`, which says on stderr what it does.
@@ -78,7 +78,7 @@ Kill kill_of(const Options& options) {
       return run_command(options.command, is_over);
     };
   }
-  return [&options](const std::function<bool()>&) -> Outcome<void> {
+  return [&options](const std::function<bool()>&) -> terminal::Outcome<void> {
     const auto killed = own_cluster(options).kill({options.victim}, SIGKILL);
     if (!killed) return std::unexpected(failure_of(killed.error()));
     return {};
@@ -86,26 +86,27 @@ Kill kill_of(const Options& options) {
 }
 
 /// So that a typing error shows before the measurement, not after a third of it.
-Outcome<void> check_victim(const Options& options) {
+terminal::Outcome<void> check_victim(const Options& options) {
   if (options.victim.empty()) {
     if (options.command.empty()) return {};
-    return bad_usage("report", "a command behind '--' needs --crash MEMBER",
-                     "name the member that it crashes");
+    return terminal::bad_usage("report", "a command behind '--' needs --crash MEMBER",
+                               "name the member that it crashes");
   }
   const auto self = ask(options.agent, "report", api::get_self);
   if (!self) return std::unexpected(self.error());
   if (self->name == options.victim) {
-    return bad_usage("report", "--crash: '" + options.victim + "' is the agent that is asked",
-                     "ask another with --http HOST:PORT, or crash another");
+    return terminal::bad_usage("report",
+                               "--crash: '" + options.victim + "' is the agent that is asked",
+                               "ask another with --http HOST:PORT, or crash another");
   }
   const auto victim = ask(options.agent, "report", api::get_member, {.path = {options.victim}});
   if (!victim) return std::unexpected(victim.error());
   if (!options.command.empty()) return {};
   if (const auto nodes = own_cluster(options).nodes({options.victim}); !nodes) {
-    return bad_usage("report",
-                     "--crash: '" + options.victim + "' was not started by 'rollcall cluster up'",
-                     "say how to kill it: rollcall report --crash " + options.victim + " -- ssh " +
-                         options.victim + " systemctl kill -s KILL rollcall");
+    return terminal::bad_usage(
+        "report", "--crash: '" + options.victim + "' was not started by 'rollcall cluster up'",
+        "say how to kill it: rollcall report --crash " + options.victim + " -- ssh " +
+            options.victim + " systemctl kill -s KILL rollcall");
   }
   return {};
 }
@@ -114,24 +115,24 @@ Outcome<void> check_victim(const Options& options) {
 
 /// Called before the measurement too, with an empty text: a wrong path shows at once, and not after
 /// an hour.
-Outcome<void> write_page(const std::string& path, const std::string& text) {
+terminal::Outcome<void> write_page(const std::string& path, const std::string& text) {
   std::ofstream file(path);
   file << text << std::flush;
   if (path.empty() || file) return {};
-  return refused("report", "--page: '" + path + "' cannot be written",
-                 "name a file in a directory where you may write");
+  return terminal::refused("report", "--page: '" + path + "' cannot be written",
+                           "name a file in a directory where you may write");
 }
 
-Outcome<milliseconds> read_duration(const std::string& text) {
+terminal::Outcome<milliseconds> read_duration(const std::string& text) {
   const auto duration = parse_duration(text);
   if (duration && *duration >= duration_min && *duration <= duration_max) {
     return std::chrono::duration_cast<milliseconds>(*duration);
   }
-  return bad_usage("report", "--duration: found '" + text + "'; allowed: 3s to 1h",
-                   "write it as 30s or 5m");
+  return terminal::bad_usage("report", "--duration: found '" + text + "'; allowed: 3s to 1h",
+                             "write it as 30s or 5m");
 }
 
-Outcome<ExitCode> run(const Options& options) {
+terminal::Outcome<terminal::ExitCode> run(const Options& options) {
   const auto duration = read_duration(options.duration);
   if (!duration) return std::unexpected(duration.error());
   if (const auto checked = check_victim(options); !checked) {
@@ -153,15 +154,15 @@ Outcome<ExitCode> run(const Options& options) {
   if (!recording) return std::unexpected(recording.error());
   const Figures figures = figures_of(*recording);
   if (options.agent.json) {
-    print_json(figures_json(figures));
+    terminal::print_json(figures_json(figures));
   } else {
-    std::cout << figures_text(figures, stdout_colours());
+    std::cout << figures_text(figures, terminal::stdout_colours());
   }
   if (const auto written = write_page(options.page, figures_page(figures)); !written) {
     return std::unexpected(written.error());
   }
   const bool is_noticed = !figures.crash || figures.crash->unaware.empty();
-  return is_noticed ? ExitCode::done : ExitCode::refused;
+  return is_noticed ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
 }  // namespace
@@ -169,8 +170,8 @@ Outcome<ExitCode> run(const Options& options) {
 
 namespace rollcall::cli {
 
-void add_report_command(CLI::App& program, Invocation& invocation) {
-  auto& command = add_command(
+void add_report_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& command = terminal::add_command(
       program, "report", "Measure the cluster: detection of a crash, false alarms, bytes, CPU");
   auto& options = on_run<report::Options>(
       command, invocation, report::run,
@@ -180,7 +181,7 @@ void add_report_command(CLI::App& program, Invocation& invocation) {
       ->capture_default_str();
   command
       .add_option("--crash", options.victim, "Crash this member and measure how fast others notice")
-      ->check(check_name)
+      ->check(terminal::check_name)
       ->type_name("MEMBER");
   command.add_option("--page", options.page, "Also write an HTML page with plots")
       ->type_name("FILE");

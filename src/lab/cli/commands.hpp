@@ -7,7 +7,7 @@
 /// The commands of `rollcall-lab`.
 namespace rollcall::cli {
 
-void add_simulate_commands(CLI::App& program, Invocation& invocation);  // simulate
-void add_plan_command(CLI::App& program, Invocation& invocation);       // plan
+void add_simulate_commands(CLI::App& program, terminal::Invocation& invocation);  // simulate
+void add_plan_command(CLI::App& program, terminal::Invocation& invocation);       // plan
 
 }  // namespace rollcall::cli

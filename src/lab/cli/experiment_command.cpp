@@ -28,7 +28,7 @@ std::string members_flag_text(const std::vector<std::size_t>& members) {
   return joined(members, ",", [](std::size_t count) { return std::to_string(count); });
 }
 
-Outcome<std::vector<const Experiment*>> chosen(const std::string& name) {
+terminal::Outcome<std::vector<const Experiment*>> chosen(const std::string& name) {
   std::vector<const Experiment*> list;
   for (const Experiment& experiment : lab::experiments()) {
     if (name == "all" || name == experiment.id) list.push_back(&experiment);
@@ -41,7 +41,8 @@ Outcome<std::vector<const Experiment*>> chosen(const std::string& name) {
   return list;
 }
 
-Outcome<void> check_sizes(const Experiment& experiment, const std::vector<std::size_t>& members) {
+terminal::Outcome<void> check_sizes(const Experiment& experiment,
+                                    const std::vector<std::size_t>& members) {
   for (const std::size_t count : members) {
     if (count >= experiment.members_min && count <= experiment.members_max) continue;
     return simulate_misuse(
@@ -86,21 +87,22 @@ Done run_one(const Experiment& experiment, const SimulateOptions& options) {
   return done;
 }
 
-Cell verdict_cell(const Row& row) {
+terminal::Cell verdict_cell(const Row& row) {
   const auto within = row.is_within();
   if (!within) return {""};
-  return *within ? Cell("met", Paint::green) : Cell("not met", Paint::red);
+  return *within ? terminal::Cell("met", terminal::Paint::green)
+                 : terminal::Cell("not met", terminal::Paint::red);
 }
 
 void print_text(const Experiment& experiment, const Done& done) {
-  Table table({{"CONFIGURATION"},
-               {"MEMBERS", Align::right},
-               {"WHAT"},
-               {"MEASURED", Align::right},
-               {"UNIT"},
-               {"FIGURE", Align::right},
-               {"VERDICT"},
-               {"OF"}});
+  terminal::Table table({{"CONFIGURATION"},
+                         {"MEMBERS", terminal::Align::right},
+                         {"WHAT"},
+                         {"MEASURED", terminal::Align::right},
+                         {"UNIT"},
+                         {"FIGURE", terminal::Align::right},
+                         {"VERDICT"},
+                         {"OF"}});
   for (const Row& row : done.findings.rows) {
     table.add({row.configuration, std::to_string(row.members), row.metric,
                lab::figure_text(row.value), row.unit,
@@ -108,19 +110,19 @@ void print_text(const Experiment& experiment, const Done& done) {
                row.anchor ? row.anchor->source : ""});
   }
   std::cout << experiment.id << ": " << experiment.title << "\n\n"
-            << table.text(stdout_colours()) << '\n'
+            << table.text(terminal::stdout_colours()) << '\n'
             << done.findings.seen << '\n'
             << done.findings.met() << " of " << done.findings.judged() << " figures met in "
             << lab::figure_text(done.record.seconds) << " s. Again: " << done.record.command
             << '\n';
 }
 
-Json json_of_row(const Row& row) {
-  Json json{{"configuration", row.configuration},
-            {"members", row.members},
-            {"metric", row.metric},
-            {"unit", row.unit},
-            {"value", row.value}};
+terminal::Json json_of_row(const Row& row) {
+  terminal::Json json{{"configuration", row.configuration},
+                      {"members", row.members},
+                      {"metric", row.metric},
+                      {"unit", row.unit},
+                      {"value", row.value}};
   if (!row.anchor) return json;
   json["figure"] = row.anchor->value;
   json["source"] = row.anchor->source;
@@ -130,10 +132,10 @@ Json json_of_row(const Row& row) {
   return json;
 }
 
-Json json_of_plot(const lab::Plot& plot) {
-  Json series = Json::array();
+terminal::Json json_of_plot(const lab::Plot& plot) {
+  terminal::Json series = terminal::Json::array();
   for (const lab::Series& one : plot.series) {
-    Json points = Json::array();
+    terminal::Json points = terminal::Json::array();
     for (const lab::Point& point : one.points) {
       points.push_back(
           {{"x", point.x}, {"median", point.median}, {"low", point.low}, {"high", point.high}});
@@ -147,10 +149,10 @@ Json json_of_plot(const lab::Plot& plot) {
           {"series", series}};
 }
 
-Json experiment_json(const Experiment& experiment, const Done& done) {
-  Json rows = Json::array();
+terminal::Json experiment_json(const Experiment& experiment, const Done& done) {
+  terminal::Json rows = terminal::Json::array();
   for (const Row& row : done.findings.rows) rows.push_back(json_of_row(row));
-  Json plots = Json::array();
+  terminal::Json plots = terminal::Json::array();
   for (const lab::Plot& plot : done.findings.plots) plots.push_back(json_of_plot(plot));
   return {{"experiment", experiment.id},
           {"title", experiment.title},
@@ -165,9 +167,9 @@ Json experiment_json(const Experiment& experiment, const Done& done) {
           {"notes", done.findings.notes}};
 }
 
-Outcome<ExitCode> print_list(bool as_json) {
+terminal::Outcome<terminal::ExitCode> print_list(bool as_json) {
   if (as_json) {
-    Json list = Json::array();
+    terminal::Json list = terminal::Json::array();
     for (const Experiment& experiment : lab::experiments()) {
       list.push_back({{"id", experiment.id},
                       {"title", experiment.title},
@@ -175,36 +177,36 @@ Outcome<ExitCode> print_list(bool as_json) {
                       {"members", experiment.members},
                       {"repetitions", experiment.repetitions}});
     }
-    print_json(list);
-    return ExitCode::done;
+    terminal::print_json(list);
+    return terminal::ExitCode::done;
   }
-  Table table({{"ID"}, {"TITLE"}, {"QUESTION"}, {"MEMBERS"}, {"REPETITIONS"}});
+  terminal::Table table({{"ID"}, {"TITLE"}, {"QUESTION"}, {"MEMBERS"}, {"REPETITIONS"}});
   for (const Experiment& experiment : lab::experiments()) {
     table.add(
         {std::string(experiment.id), std::string(experiment.title),
          std::string(experiment.question), members_flag_text(experiment.members),
          std::to_string(experiment.repetitions) + " " + std::string(experiment.repetition_word)});
   }
-  std::cout << table.text(stdout_colours());
-  return ExitCode::done;
+  std::cout << table.text(terminal::stdout_colours());
+  return terminal::ExitCode::done;
 }
 
-Outcome<ExitCode> report(const Experiment& experiment, const Done& done,
-                         const SimulateOptions& options) {
+terminal::Outcome<terminal::ExitCode> report(const Experiment& experiment, const Done& done,
+                                             const SimulateOptions& options) {
   const auto written = lab::write_report(options.report, experiment, done.findings, done.record);
   if (!written) {
-    return std::unexpected(Failure{.code = ExitCode::refused,
-                                   .what = "report",
-                                   .why = written.error(),
-                                   .todo = "choose a writable directory with --report"});
+    return std::unexpected(terminal::Failure{.code = terminal::ExitCode::refused,
+                                             .what = "report",
+                                             .why = written.error(),
+                                             .todo = "choose a writable directory with --report"});
   }
   if (!options.json) std::cout << "Report: " << written->back().string() << '\n';
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 }  // namespace
 
-Outcome<ExitCode> simulate_experiment(const SimulateOptions& options) {
+terminal::Outcome<terminal::ExitCode> simulate_experiment(const SimulateOptions& options) {
   if (options.list_experiments) return print_list(options.json);
   const auto list = chosen(options.experiment);
   if (!list) return std::unexpected(list.error());
@@ -212,8 +214,8 @@ Outcome<ExitCode> simulate_experiment(const SimulateOptions& options) {
     const auto checked = check_sizes(*experiment, options.members);
     if (!checked) return std::unexpected(checked.error());
   }
-  Json all = Json::array();
-  Outcome<ExitCode> reported = ExitCode::done;
+  terminal::Json all = terminal::Json::array();
+  terminal::Outcome<terminal::ExitCode> reported = terminal::ExitCode::done;
   for (const Experiment* experiment : *list) {
     const Done done = run_one(*experiment, options);
     if (options.json) {
@@ -225,7 +227,7 @@ Outcome<ExitCode> simulate_experiment(const SimulateOptions& options) {
     reported = report(*experiment, done, options);
     if (!reported) break;
   }
-  if (options.json) print_json(all.size() == 1 ? all.front() : all);
+  if (options.json) terminal::print_json(all.size() == 1 ? all.front() : all);
   return reported;
 }
 

@@ -44,8 +44,9 @@ struct PlanOptions {
   bool json = false;
 };
 
-Failure flag_misuse(const std::string& flag, const std::string& found, const std::string& allowed) {
-  return {.code = ExitCode::usage,
+terminal::Failure flag_misuse(const std::string& flag, const std::string& found,
+                              const std::string& allowed) {
+  return {.code = terminal::ExitCode::usage,
           .what = "plan",
           .why = "--" + flag + ": found '" + found + "'",
           .todo = "allowed: " + allowed};
@@ -81,7 +82,7 @@ struct TimeFlag {
   Duration most;
 };
 
-Outcome<Duration> read_time_flag(const TimeFlag& flag) {
+terminal::Outcome<Duration> read_time_flag(const TimeFlag& flag) {
   const auto time = parse_in(flag.text, flag.bare_unit);
   if (time && flag.least <= *time && *time <= flag.most) return *time;
   return std::unexpected(flag_misuse(flag.name, flag.text,
@@ -90,7 +91,7 @@ Outcome<Duration> read_time_flag(const TimeFlag& flag) {
                                          duration_text(flag.bare_unit).substr(1)));
 }
 
-Outcome<double> read_loss(const std::string& text) {
+terminal::Outcome<double> read_loss(const std::string& text) {
   const auto loss = parse_share(text);
   // Asked this way round, it also refuses what is not a number.
   if (loss && *loss >= 0 && *loss <= PlanQuestion::loss_max) return *loss;
@@ -99,14 +100,14 @@ Outcome<double> read_loss(const std::string& text) {
 }
 
 /// The times one by one, then what they must be to one another.
-std::optional<Failure> read_times(const PlanOptions& options, PlanQuestion& question) {
+std::optional<terminal::Failure> read_times(const PlanOptions& options, PlanQuestion& question) {
   gossip::Config& config = question.config;
   const auto rtt =
       read_time_flag({"rtt", options.rtt, 1ms, PlanQuestion::rtt_min, PlanQuestion::rtt_max});
   const auto pause = read_time_flag({"pause", options.pause, 1s, 100ms, 1h});
   const bool is_auto = options.probe_interval == "auto" && config.profile != gossip::Profile::swim;
   const auto interval =
-      is_auto ? Outcome<Duration>(std::chrono::round<std::chrono::milliseconds>(
+      is_auto ? terminal::Outcome<Duration>(std::chrono::round<std::chrono::milliseconds>(
                     lab::mean_auto_interval(question.loss)))
               : read_time_flag({"probe-interval", options.probe_interval, 1s, 50ms, 10min});
   for (const auto* const time : {&rtt, &pause, &interval}) {
@@ -131,7 +132,7 @@ std::optional<Failure> read_times(const PlanOptions& options, PlanQuestion& ques
   return std::nullopt;
 }
 
-Outcome<PlanQuestion> question_of(const PlanOptions& options) {
+terminal::Outcome<PlanQuestion> question_of(const PlanOptions& options) {
   PlanQuestion question;
   question.members = static_cast<std::size_t>(options.nodes);
   const auto loss = read_loss(options.loss);
@@ -206,16 +207,17 @@ void show_text(const PlanQuestion& question, const PlanOptions& options, const P
             << ", probed every " << duration_text(question.config.probe_interval)
             << (options.probe_interval == "auto" ? " on average" : "") << "\n\n";
 
-  Table times({{"UNTIL ALL KNOW"}, {"MEDIAN", Align::right}, {"P99", Align::right}});
+  terminal::Table times(
+      {{"UNTIL ALL KNOW"}, {"MEDIAN", terminal::Align::right}, {"P99", terminal::Align::right}});
   const auto add = [&times](const char* what, const lab::Times& both) {
     times.add({what, time_text(both.median), time_text(both.p99)});
   };
   add("a process has ended", plan.crash);
   add("a machine or its network is gone", plan.silent_loss);
   add("a member has changed its tags", plan.spread);
-  std::cout << times.text(stdout_colours()) << '\n';
+  std::cout << times.text(terminal::stdout_colours()) << '\n';
 
-  Table costs({{"EACH MEMBER"}, {"", Align::right}});
+  terminal::Table costs({{"EACH MEMBER"}, {"", terminal::Align::right}});
   costs.add({"sends", digits(plan.datagrams_per_second) + " datagrams/s"});
   costs.add({"with headers", digits(plan.bytes_per_second) + " B/s"});
   costs.add({"with a key and the log", digits(plan.all_bytes_per_second) + " B/s"});
@@ -223,36 +225,36 @@ void show_text(const PlanQuestion& question, const PlanOptions& options, const P
   costs.add({"wrongly suspected", rate_text(plan.suspicions_per_member_hour, "an hour")});
   costs.add({"wrongly failed, at most", rate_text(plan.failures_per_member_year, "a year")});
   costs.add({"may pause for", time_text(plan.pause_tolerated)});
-  std::cout << costs.text(stdout_colours()) << '\n';
+  std::cout << costs.text(terminal::stdout_colours()) << '\n';
 
-  Table leader({{"THE RAFT LEADER"}, {"CPU TIME", Align::right}});
+  terminal::Table leader({{"THE RAFT LEADER"}, {"CPU TIME", terminal::Align::right}});
   leader.add({"a lease and a watch at each member, 10 writes/s",
               "up to " + digits(100 * plan.leader_processor_share) + " % of a core"});
-  std::cout << leader.text(stdout_colours()) << '\n';
+  std::cout << leader.text(terminal::stdout_colours()) << '\n';
 
-  Table advice({{"RECOMMENDED"}, {"VALUE", Align::right}, {"WHY"}});
+  terminal::Table advice({{"RECOMMENDED"}, {"VALUE", terminal::Align::right}, {"WHY"}});
   for (const lab::Advice& item : plan.advice) advice.add({item.key, item.value, item.why});
-  std::cout << advice.text(stdout_colours());
+  std::cout << advice.text(terminal::stdout_colours());
 }
 
-Outcome<ExitCode> run_plan(const PlanOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_plan(const PlanOptions& options) {
   const auto question = question_of(options);
   if (!question) return std::unexpected(question.error());
   const Plan plan = lab::predict(*question);
   options.json ? show_json(*question, options, plan) : show_text(*question, options, plan);
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
 }  // namespace
 
-void add_plan_command(CLI::App& program, Invocation& invocation) {
-  auto& plan = add_command(program, "plan",
-                           "Predict detection times, load and mistakes of a planned cluster");
+void add_plan_command(CLI::App& program, terminal::Invocation& invocation) {
+  auto& plan = terminal::add_command(
+      program, "plan", "Predict detection times, load and mistakes of a planned cluster");
   auto options = std::make_shared<PlanOptions>();
   plan.add_option("--nodes", options->nodes, "Members, 2 to 1000000")
       ->required()
       ->type_name("NUMBER")
-      ->check(whole_number(PlanQuestion::members_min, PlanQuestion::members_max));
+      ->check(terminal::whole_number(PlanQuestion::members_min, PlanQuestion::members_max));
   plan.add_option("--loss", options->loss, "Share of packets lost, each way: 0.05 or 5%; default 0")
       ->type_name("SHARE");
   plan.add_option("--rtt", options->rtt, "Usual round trip, in ms or with a unit; default 0.6ms")
@@ -262,10 +264,10 @@ void add_plan_command(CLI::App& program, Invocation& invocation) {
       ->type_name("TIME");
   plan.add_option("--detector", options->detector, "pingack, the only detector that can be planned")
       ->type_name("NAME")
-      ->check(one_of({"pingack"}));
+      ->check(terminal::one_of({"pingack"}));
   plan.add_option("--profile", options->profile, "rollcall (default), or swim for comparison")
       ->type_name("NAME")
-      ->check(one_of({"rollcall", "swim"}));
+      ->check(terminal::one_of({"rollcall", "swim"}));
   plan.add_option("--probe-interval", options->probe_interval,
                   "Default 1s; auto predicts its mean at this loss")
       ->type_name("TIME");
@@ -275,7 +277,7 @@ void add_plan_command(CLI::App& program, Invocation& invocation) {
   plan.add_option("--indirect-probes", options->indirect_probes,
                   "Number of helpers, 0 to 16; default 3")
       ->type_name("NUMBER")
-      ->check(whole_number(0, 16));
+      ->check(terminal::whole_number(0, 16));
   plan.add_flag("--json", options->json, "Print JSON");
   plan.callback(
       [options, &invocation] { invocation.action = [options] { return run_plan(*options); }; });

@@ -15,12 +15,12 @@ namespace {
 using testing::HasSubstr;
 using testing::StartsWith;
 
-Result plan(const std::vector<std::string>& words) {
+terminal::Result plan(const std::vector<std::string>& words) {
   return run_command("plan", words);
 }
 
 TEST(PlanCommand, ShowsTimesCostsMistakesAndAdvice) {
-  const Result result = plan({"--nodes", "1000"});
+  const terminal::Result result = plan({"--nodes", "1000"});
 
   EXPECT_EQ(result.status, 0) << result.err;
   EXPECT_THAT(result.out, StartsWith("1000 members, profile rollcall, loss 0 % each way"));
@@ -31,7 +31,7 @@ TEST(PlanCommand, ShowsTimesCostsMistakesAndAdvice) {
 }
 
 TEST(PlanCommand, PrintsTheSameAsJson) {
-  const Result result =
+  const terminal::Result result =
       plan({"--nodes", "1000", "--loss", "5%", "--rtt", "1.5", "--pause", "3", "--profile", "swim",
             "--probe-interval", "500ms", "--detector", "pingack", "--json"});
 
@@ -83,7 +83,7 @@ TEST(PlanCommand, SaysWhatIsAllowedWhereAValueIsNot) {
       {{"--nodes", "9", "--node"}, "rollcall: plan: unknown flag --node; did you mean --nodes?\n"},
   };
   for (const Case& misuse : cases) {
-    const Result result = plan(misuse.words);
+    const terminal::Result result = plan(misuse.words);
     EXPECT_EQ(result.status, 2) << misuse.message;
     EXPECT_EQ(result.err, misuse.message);
     EXPECT_EQ(result.out, "");

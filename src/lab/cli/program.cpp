@@ -25,7 +25,7 @@ Exit codes: 0 success; 1 refused, or the answer is no; 2 bad usage.
 )";
 }
 
-void add_lab_commands(CLI::App& program, Invocation& invocation) {
+void add_lab_commands(CLI::App& program, terminal::Invocation& invocation) {
   add_simulate_commands(program, invocation);
   add_plan_command(program, invocation);
 }
@@ -33,7 +33,8 @@ void add_lab_commands(CLI::App& program, Invocation& invocation) {
 }  // namespace
 
 int run_rollcall_lab(int argc, const char* const* argv) {
-  return run_program({.overview = lab_overview, .add_commands = add_lab_commands}, argc, argv);
+  return terminal::run_program({.overview = lab_overview, .add_commands = add_lab_commands}, argc,
+                               argv);
 }
 
 }  // namespace rollcall::cli

@@ -18,7 +18,7 @@ constexpr std::uint64_t seed_max = std::numeric_limits<std::uint64_t>::max() / 2
 constexpr std::uint64_t runs_max = 10'000'000;
 constexpr std::uint64_t members_max = 1'000'000;
 
-Outcome<ExitCode> run_experiment(const SimulateOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_experiment(const SimulateOptions& options) {
   if (!options.scenario.empty() || options.swarm || !options.transcript.empty()) {
     return simulate_misuse("an experiment does not take a scenario, --swarm or --transcript",
                            "give either one of them or --experiment");
@@ -26,7 +26,7 @@ Outcome<ExitCode> run_experiment(const SimulateOptions& options) {
   return simulate_experiment(options);
 }
 
-Outcome<ExitCode> run_simulate(const SimulateOptions& options) {
+terminal::Outcome<terminal::ExitCode> run_simulate(const SimulateOptions& options) {
   if (options.list_experiments || !options.experiment.empty()) return run_experiment(options);
   if (!options.report.empty() || !options.members.empty()) {
     return simulate_misuse("--report and --members need an experiment",
@@ -61,26 +61,26 @@ void add_experiment_flags(CLI::App& simulate, SimulateOptions& options) {
       .add_option("--members", options.members,
                   "Cluster sizes for the experiment, separated by commas")
       ->delimiter(',')
-      ->check(whole_number(1, members_max))
+      ->check(terminal::whole_number(1, members_max))
       ->type_name("N,...");
 }
 
 }  // namespace
 
-void add_simulate_commands(CLI::App& program, Invocation& invocation) {
-  auto& simulate =
-      add_command(program, "simulate", "Run a cluster in virtual time, with faults and checkers");
+void add_simulate_commands(CLI::App& program, terminal::Invocation& invocation) {
+  auto& simulate = terminal::add_command(program, "simulate",
+                                         "Run a cluster in virtual time, with faults and checkers");
   auto options = std::make_shared<SimulateOptions>();
   simulate.add_option("scenario", options->scenario, "The scenario, YAML")->type_name("FILE");
   simulate
       .add_option("--seed", options->seed,
                   "The seed of the first run; default 1, and a random one with --swarm")
-      ->check(whole_number(0, seed_max))
+      ->check(terminal::whole_number(0, seed_max))
       ->type_name("N");
   simulate
       .add_option("--repetitions", options->repetitions,
                   "Number of runs, each with the next seed; default 1")
-      ->check(whole_number(1, runs_max))
+      ->check(terminal::whole_number(1, runs_max))
       ->type_name("N");
   simulate.add_flag("--json", options->json, "Print as JSON");
   simulate
@@ -90,7 +90,7 @@ void add_simulate_commands(CLI::App& program, Invocation& invocation) {
   simulate
       .add_option("--swarm", options->swarm,
                   "Instead of a scenario, draw this many at random, one per seed")
-      ->check(whole_number(1, runs_max))
+      ->check(terminal::whole_number(1, runs_max))
       ->type_name("N");
   simulate
       .add_option("--only", options->only,

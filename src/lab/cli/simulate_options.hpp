@@ -35,23 +35,23 @@ struct SimulateOptions {
   std::vector<std::size_t> members = {};
 };
 
-inline std::unexpected<Failure> simulate_misuse(std::string why, std::string todo,
-                                                std::string what = "simulate") {
-  return std::unexpected(Failure{.code = ExitCode::usage,
-                                 .what = std::move(what),
-                                 .why = std::move(why),
-                                 .todo = std::move(todo)});
+inline std::unexpected<terminal::Failure> simulate_misuse(std::string why, std::string todo,
+                                                          std::string what = "simulate") {
+  return std::unexpected(terminal::Failure{.code = terminal::ExitCode::usage,
+                                           .what = std::move(what),
+                                           .why = std::move(why),
+                                           .todo = std::move(todo)});
 }
 
 /// Runs the experiment (or all of them), shows what it found, and writes the report.
 ///
 /// Errors: usage for an unknown experiment or sizes that it cannot have; refused when the report
 ///         cannot be written. A figure that is missed is a finding, and no failure.
-Outcome<ExitCode> simulate_experiment(const SimulateOptions& options);
+terminal::Outcome<terminal::ExitCode> simulate_experiment(const SimulateOptions& options);
 
 /// Runs one scenario, once or with several seeds in a row.
-Outcome<ExitCode> simulate_scenario(const SimulateOptions& options);
+terminal::Outcome<terminal::ExitCode> simulate_scenario(const SimulateOptions& options);
 /// Runs drawn scenarios, and cuts those that fail down to small ones.
-Outcome<ExitCode> simulate_swarm(const SimulateOptions& options);
+terminal::Outcome<terminal::ExitCode> simulate_swarm(const SimulateOptions& options);
 
 }  // namespace rollcall::cli

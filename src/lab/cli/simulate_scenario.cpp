@@ -60,7 +60,7 @@ std::string mean_text(double total, std::size_t runs) {
   return decimals(total / static_cast<double>(runs), 2);
 }
 
-void add_detection(Table& table, const Report& report) {
+void add_detection(terminal::Table& table, const Report& report) {
   const auto detection = lab::pooled(report.runs, &Measurements::detection);
   const std::size_t unknown =
       report.sum(&Measurements::unknown_crashes) + report.sum(&Measurements::unknown_silences);
@@ -77,29 +77,31 @@ void add_detection(Table& table, const Report& report) {
   table.add({"    of a silent machine", spread_text(silences)});
 }
 
-void add_accuracy(Table& table, const Report& report) {
+void add_accuracy(terminal::Table& table, const Report& report) {
   const auto count = [&](std::size_t lab::Measurements::* part) {
     return std::to_string(report.sum(part));
   };
   const bool is_wrong = report.sum(&Measurements::false_failures) > 0;
   table.add({"false failures",
-             {count(&Measurements::false_failures), is_wrong ? Paint::red : Paint::none}});
+             {count(&Measurements::false_failures),
+              is_wrong ? terminal::Paint::red : terminal::Paint::none}});
   table.add({"failures of members that ran", count(&Measurements::failures_of_living)});
   table.add({"suspicions", count(&Measurements::suspicions) + ", " +
                                count(&Measurements::refutations) + " refuted"});
 }
 
-void add_settings(Table& table, const Report& report) {
+void add_settings(terminal::Table& table, const Report& report) {
   const auto times = lab::pooled(report.runs, &Measurements::settings_agreement);
   const std::size_t unsettled = report.sum(&Measurements::unsettled_changes);
   if (times.empty() && unsettled == 0) return;
   table.add({"changed settings, everywhere after", spread_text(times)});
   if (unsettled > 0) {
-    table.add({"  not everywhere before the next", {std::to_string(unsettled), Paint::red}});
+    table.add(
+        {"  not everywhere before the next", {std::to_string(unsettled), terminal::Paint::red}});
   }
 }
 
-void add_convergence(Table& table, const Report& report) {
+void add_convergence(terminal::Table& table, const Report& report) {
   const auto times = report.convergence();
   const std::string runs =
       std::to_string(times.size()) + " of " + std::to_string(report.runs.size()) + " runs agreed";
@@ -110,7 +112,7 @@ void add_convergence(Table& table, const Report& report) {
   table.add({"members at the end", std::to_string(report.runs.back().measured.members_at_end)});
 }
 
-void add_traffic(Table& table, const Report& report) {
+void add_traffic(terminal::Table& table, const Report& report) {
   const std::size_t runs = report.runs.size();
   table.add({"datagrams per member and second",
              mean_text(report.sum(&Measurements::datagrams_per_second), runs)});
@@ -124,12 +126,13 @@ std::string seeds_text(const Report& report) {
   return "seeds " + first + " to " + std::to_string(report.runs.back().seed);
 }
 
-void print_verdict(const Report& report, const SimulateOptions& options, Colours colours) {
+void print_verdict(const Report& report, const SimulateOptions& options,
+                   terminal::Colours colours) {
   if (report.holds()) {
-    std::cout << '\n' << painted("holds", Paint::green, colours) << '\n';
+    std::cout << '\n' << terminal::painted("holds", terminal::Paint::green, colours) << '\n';
     return;
   }
-  std::cout << '\n' << painted("does not hold", Paint::red, colours) << '\n';
+  std::cout << '\n' << terminal::painted("does not hold", terminal::Paint::red, colours) << '\n';
   for (const std::string& line : report.broken) std::cout << "  " << line << '\n';
   const std::string command = "rollcall simulate " + shell_word(options.scenario) + " --seed ";
   for (const RunResult& run : report.runs) {
@@ -143,15 +146,15 @@ void print_verdict(const Report& report, const SimulateOptions& options, Colours
 }
 
 void print_report(const Report& report, const SimulateOptions& options) {
-  const Colours colours = stdout_colours();
+  const terminal::Colours colours = terminal::stdout_colours();
   const Scenario& scenario = report.scenario;
   const std::string name = printable(scenario.name.empty() ? report.file : scenario.name);
-  std::cout << painted(name, Paint::bold, colours) << ": " << scenario.cluster.members
-            << " members, " << to_text_short(lab::length(scenario)) << " of virtual time, "
-            << seeds_text(report) << '\n';
+  std::cout << terminal::painted(name, terminal::Paint::bold, colours) << ": "
+            << scenario.cluster.members << " members, " << to_text_short(lab::length(scenario))
+            << " of virtual time, " << seeds_text(report) << '\n';
   if (!scenario.summary.empty()) std::cout << printable(trim(scenario.summary)) << '\n';
   std::cout << '\n';
-  Table table({{"measured"}, {""}});
+  terminal::Table table({{"measured"}, {""}});
   if (report.scenario.measures(Measure::detection)) add_detection(table, report);
   if (report.scenario.measures(Measure::accuracy)) add_accuracy(table, report);
   if (report.scenario.measures(Measure::convergence)) add_convergence(table, report);
@@ -164,8 +167,8 @@ void print_report(const Report& report, const SimulateOptions& options) {
 
 // --- JSON --------------------------------------------------------------------------------------
 
-Json spread_json(const std::vector<Duration>& times) {
-  Json json{{"count", times.size()}};
+terminal::Json spread_json(const std::vector<Duration>& times) {
+  terminal::Json json{{"count", times.size()}};
   const auto spread = lab::spread_of(times);
   if (!spread) return json;
   json["median_s"] = to_seconds(spread->median);
@@ -174,8 +177,8 @@ Json spread_json(const std::vector<Duration>& times) {
   return json;
 }
 
-Json measured_json(const Report& report, const lab::Measurements& measured) {
-  Json json = Json::object();
+terminal::Json measured_json(const Report& report, const lab::Measurements& measured) {
+  terminal::Json json = terminal::Json::object();
   if (report.scenario.measures(Measure::detection)) {
     json["first_detection"] = spread_json(measured.first_detection);
     json["detection"] = spread_json(measured.detection);
@@ -192,7 +195,8 @@ Json measured_json(const Report& report, const lab::Measurements& measured) {
   if (report.scenario.measures(Measure::convergence)) {
     json["settings_agreement"] = spread_json(measured.settings_agreement);
     json["unsettled_changes"] = measured.unsettled_changes;
-    json["convergence_s"] = measured.convergence ? Json(to_seconds(*measured.convergence)) : Json();
+    json["convergence_s"] =
+        measured.convergence ? terminal::Json(to_seconds(*measured.convergence)) : terminal::Json();
     json["members_at_end"] = measured.members_at_end;
   }
   if (report.scenario.measures(Measure::traffic)) {
@@ -202,21 +206,22 @@ Json measured_json(const Report& report, const lab::Measurements& measured) {
   return json;
 }
 
-Json run_json(const Report& report, const RunResult& run) {
+terminal::Json run_json(const Report& report, const RunResult& run) {
   return {{"seed", run.seed},           {"holds", run.holds()},
           {"broken", run.broken},       {"violations", lines_of(run.violations)},
           {"hash", hex_text(run.hash)}, {"measured", measured_json(report, run.measured)}};
 }
 
-Json report_json(const Report& report) {
-  Json json{{"scenario", report.scenario.name.empty() ? report.file : report.scenario.name},
-            {"members", report.scenario.cluster.members},
-            {"seconds", to_seconds(lab::length(report.scenario))},
-            {"holds", report.holds()},
-            {"broken", report.broken}};
+terminal::Json report_json(const Report& report) {
+  terminal::Json json{
+      {"scenario", report.scenario.name.empty() ? report.file : report.scenario.name},
+      {"members", report.scenario.cluster.members},
+      {"seconds", to_seconds(lab::length(report.scenario))},
+      {"holds", report.holds()},
+      {"broken", report.broken}};
   json["detection"] = spread_json(lab::pooled(report.runs, &Measurements::detection));
   json["first_detection"] = spread_json(lab::pooled(report.runs, &Measurements::first_detection));
-  Json runs = Json::array();
+  terminal::Json runs = terminal::Json::array();
   for (const RunResult& run : report.runs) runs.push_back(run_json(report, run));
   json["runs"] = std::move(runs);
   return json;
@@ -224,7 +229,7 @@ Json report_json(const Report& report) {
 
 // --- The runs ----------------------------------------------------------------------------------
 
-Outcome<void> open_transcript(const SimulateOptions& options, std::ofstream& stream) {
+terminal::Outcome<void> open_transcript(const SimulateOptions& options, std::ofstream& stream) {
   if (options.transcript.empty()) return {};
   if (options.repetitions.value_or(1) > 1) {
     return simulate_misuse("a transcript covers a single run",
@@ -232,9 +237,9 @@ Outcome<void> open_transcript(const SimulateOptions& options, std::ofstream& str
   }
   stream.open(options.transcript);
   if (stream) return {};
-  return std::unexpected(Failure{.what = "simulate",
-                                 .why = "cannot write to " + options.transcript,
-                                 .todo = "choose another file with --transcript"});
+  return std::unexpected(terminal::Failure{.what = "simulate",
+                                           .why = "cannot write to " + options.transcript,
+                                           .todo = "choose another file with --transcript"});
 }
 
 Report run_all(const Scenario& scenario, const SimulateOptions& options, std::ostream* transcript) {
@@ -256,9 +261,10 @@ Report run_all(const Scenario& scenario, const SimulateOptions& options, std::os
 
 }  // namespace
 
-Outcome<ExitCode> simulate_scenario(const SimulateOptions& options) {
+terminal::Outcome<terminal::ExitCode> simulate_scenario(const SimulateOptions& options) {
   const auto scenario = lab::read_scenario(options.scenario);
-  if (!scenario) return std::unexpected(failure_of(scenario.error(), options.scenario, "simulate"));
+  if (!scenario)
+    return std::unexpected(terminal::failure_of(scenario.error(), options.scenario, "simulate"));
   const std::string too_large = lab::memory_problem(*scenario, lab::available_memory());
   if (!too_large.empty()) {
     return simulate_misuse(options.scenario + ": " + too_large,
@@ -271,12 +277,13 @@ Outcome<ExitCode> simulate_scenario(const SimulateOptions& options) {
   const Report report = run_all(*scenario, options, transcript.is_open() ? &transcript : nullptr);
   transcript.flush();
   if (!transcript) {
-    return std::unexpected(Failure{.what = "simulate",
-                                   .why = "the transcript could not be written completely",
-                                   .todo = "check where " + options.transcript + " is"});
+    return std::unexpected(
+        terminal::Failure{.what = "simulate",
+                          .why = "the transcript could not be written completely",
+                          .todo = "check where " + options.transcript + " is"});
   }
-  options.json ? print_json(report_json(report)) : print_report(report, options);
-  return report.holds() ? ExitCode::done : ExitCode::refused;
+  options.json ? terminal::print_json(report_json(report)) : print_report(report, options);
+  return report.holds() ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
 }  // namespace rollcall::cli

@@ -55,8 +55,8 @@ std::string replay_command(std::uint64_t seed) {
 }
 
 /// Cuts the scenario of a seed down to a small one and writes it.
-Outcome<void> make_small(SwarmFailure& failure, const SimulateOptions& options,
-                         ProgressLine& progress) {
+terminal::Outcome<void> make_small(SwarmFailure& failure, const SimulateOptions& options,
+                                   ProgressLine& progress) {
   const std::uint64_t seed = failure.run.seed;
   std::size_t tries = 0;
   lab::Scenario small = lab::shrink(
@@ -73,9 +73,9 @@ Outcome<void> make_small(SwarmFailure& failure, const SimulateOptions& options,
   std::ofstream stream(failure.file);
   stream << lab::to_yaml(small) << std::flush;
   if (stream) return {};
-  return std::unexpected(Failure{.what = "simulate",
-                                 .why = "cannot write " + failure.file,
-                                 .todo = "choose another directory with --out"});
+  return std::unexpected(terminal::Failure{.what = "simulate",
+                                           .why = "cannot write " + failure.file,
+                                           .todo = "choose another directory with --out"});
 }
 
 void print_failure(const SwarmFailure& failure) {
@@ -99,11 +99,12 @@ std::string swarm_verdict(const SwarmResult& result) {
 }
 
 void print_tallies(const sim::Tallies& tallies) {
-  Table table({{"checker"}, {"judged", Align::right}, {"excused", Align::right}});
+  terminal::Table table(
+      {{"checker"}, {"judged", terminal::Align::right}, {"excused", terminal::Align::right}});
   for (const auto& [checker, tally] : tallies) {
     table.add({checker, std::to_string(tally.judged), std::to_string(tally.excused)});
   }
-  std::cout << table.text(stdout_colours()) << '\n';
+  std::cout << table.text(terminal::stdout_colours()) << '\n';
 }
 
 void print_swarm(const SwarmResult& result, const std::string& only) {
@@ -117,21 +118,21 @@ void print_swarm(const SwarmResult& result, const std::string& only) {
             << " to " << result.first + result.count - 1 << ": " << swarm_verdict(result) << '\n';
 }
 
-Json swarm_json(const SwarmResult& result) {
-  Json failures = Json::array();
+terminal::Json swarm_json(const SwarmResult& result) {
+  terminal::Json failures = terminal::Json::array();
   for (const SwarmFailure& failure : result.failures) {
-    Json json{{"seed", failure.run.seed},
-              {"broken", failure.run.broken},
-              {"violations", lines_of(failure.run.violations)},
-              {"replay", replay_command(failure.run.seed)}};
+    terminal::Json json{{"seed", failure.run.seed},
+                        {"broken", failure.run.broken},
+                        {"violations", lines_of(failure.run.violations)},
+                        {"replay", replay_command(failure.run.seed)}};
     if (!failure.file.empty()) json["small"] = failure.file;
     failures.push_back(std::move(json));
   }
-  Json undecided = Json::array();
+  terminal::Json undecided = terminal::Json::array();
   for (const auto& [seed, why] : result.undecided) {
     undecided.push_back({{"seed", seed}, {"why", why}});
   }
-  Json checkers = Json::object();
+  terminal::Json checkers = terminal::Json::object();
   for (const auto& [checker, tally] : result.tallies) {
     checkers[checker] = {{"judged", tally.judged}, {"excused", tally.excused}};
   }
@@ -167,7 +168,7 @@ void run_seed(std::uint64_t seed, const SimulateOptions& options, SwarmResult& r
     failure =
         add_run(result, "light/", lab::run_scenario(lab::draw_scenario(seed), {.seed = seed}));
     const bool shrinks = failure != nullptr && result.failures.size() <= shrunk_max;
-    const auto made = shrinks ? make_small(*failure, options, progress) : Outcome<void>();
+    const auto made = shrinks ? make_small(*failure, options, progress) : terminal::Outcome<void>();
     if (!made) {
       // What was found counts more than the file.
       failure->file.clear();
@@ -182,7 +183,7 @@ void run_seed(std::uint64_t seed, const SimulateOptions& options, SwarmResult& r
 
 }  // namespace
 
-Outcome<ExitCode> simulate_swarm(const SimulateOptions& options) {
+terminal::Outcome<terminal::ExitCode> simulate_swarm(const SimulateOptions& options) {
   SwarmResult result{.first = options.seed.value_or(fresh_seed()), .count = *options.swarm};
   ProgressLine progress;
   for (std::size_t i = 0; i < result.count; ++i) {
@@ -193,8 +194,8 @@ Outcome<ExitCode> simulate_swarm(const SimulateOptions& options) {
     run_seed(seed, options, result, progress);
   }
   progress.hide();
-  options.json ? print_json(swarm_json(result)) : print_swarm(result, options.only);
-  return result.holds() ? ExitCode::done : ExitCode::refused;
+  options.json ? terminal::print_json(swarm_json(result)) : print_swarm(result, options.only);
+  return result.holds() ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
 }  // namespace rollcall::cli

@@ -21,7 +21,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::StartsWith;
 
-Result simulate(const std::vector<std::string>& words) {
+terminal::Result simulate(const std::vector<std::string>& words) {
   return run_command("simulate", words);
 }
 
@@ -44,7 +44,7 @@ TEST_F(SimulateTest, TellsWhatItMeasuredAndThatAllHolds) {
       "name: one-crash\ncluster: {members: 5}\nfaults: [{crash: n3, at: 5s}]\n"
       "expect: {crash-known-within: 1s, converged-within: 5s}\n");
 
-  const Result result = simulate({file, "--seed", "7"});
+  const terminal::Result result = simulate({file, "--seed", "7"});
 
   EXPECT_EQ(result.status, 0) << result.err;
   EXPECT_THAT(result.out, StartsWith("one-crash: 5 members, 35.0s of virtual time, seed 7\n"));
@@ -60,7 +60,7 @@ TEST_F(SimulateTest, PrintsWhatTheManualShows) {
   std::stringstream text;
   text << manual.rdbuf();
 
-  const Result result =
+  const terminal::Result result =
       simulate({ROLLCALL_SOURCE_DIR "/examples/scenarios/two-crashes-at-once.yaml"});
 
   EXPECT_EQ(result.status, 0) << result.err;
@@ -72,7 +72,7 @@ TEST_F(SimulateTest, SaysWhatDoesNotHoldAndHowToSeeItAgain) {
       "cluster: {members: 5}\nfaults: [{power-off: n3, at: 5s}]\n"
       "expect: {silence-known-within: 10ms}\n");
 
-  const Result result = simulate({file, "--repetitions", "2", "--seed", "4"});
+  const terminal::Result result = simulate({file, "--repetitions", "2", "--seed", "4"});
 
   EXPECT_EQ(result.status, 1);
   EXPECT_THAT(result.err, IsEmpty());
@@ -85,7 +85,7 @@ TEST_F(SimulateTest, PrintsJson) {
       "cluster: {members: 5}\nduration: 20s\nfaults: [{crash: n3, at: 5s}]\n"
       "measure: [detection]\n");
 
-  const Result result = simulate({file, "--repetitions", "3", "--json"});
+  const terminal::Result result = simulate({file, "--repetitions", "3", "--json"});
 
   const auto json = nlohmann::json::parse(result.out);
   EXPECT_EQ(json.at("holds"), true);
@@ -111,7 +111,7 @@ TEST_F(SimulateTest, WritesATranscript) {
 TEST_F(SimulateTest, RefusesABadScenarioWithAllThatIsWrongWithIt) {
   const std::string file = write("cluster:\n  members: 3\nfaults:\n  - crash: n7\n  - thaw: n3\n");
 
-  const Result result = simulate({file});
+  const terminal::Result result = simulate({file});
 
   EXPECT_EQ(result.status, 2);
   EXPECT_THAT(result.out, IsEmpty());
@@ -123,7 +123,7 @@ TEST_F(SimulateTest, RefusesABadScenarioWithAllThatIsWrongWithIt) {
 }
 
 TEST_F(SimulateTest, RefusesWhatDoesNotFitInMemoryBeforeItStarts) {
-  const Result result = simulate({write("{cluster: {members: 200000}, duration: 1s}")});
+  const terminal::Result result = simulate({write("{cluster: {members: 200000}, duration: 1s}")});
 
   EXPECT_EQ(result.status, 2);
   EXPECT_THAT(result.err, HasSubstr("a cluster of 200000 members needs about 23849."));
@@ -143,7 +143,7 @@ TEST_F(SimulateTest, ExplainsMisuse) {
       {{"a.yaml", "--seed", "-1"}, "--seed: '-1' is not a whole number from 0 to"},
   };
   for (const Case& misuse : cases) {
-    const Result result = simulate(misuse.words);
+    const terminal::Result result = simulate(misuse.words);
     EXPECT_EQ(result.status, 2) << misuse.why;
     EXPECT_THAT(result.err, HasSubstr(misuse.why));
     EXPECT_THAT(result.out, IsEmpty());
@@ -151,7 +151,7 @@ TEST_F(SimulateTest, ExplainsMisuse) {
 }
 
 TEST(SimulateSwarmTest, TellsHowManyHold) {
-  const Result result = simulate({"--swarm", "3", "--seed", "1"});
+  const terminal::Result result = simulate({"--swarm", "3", "--seed", "1"});
 
   EXPECT_EQ(result.status, 0) << result.out;
   EXPECT_THAT(result.out, HasSubstr("\n3 whole and 3 light clusters, "));
@@ -160,7 +160,7 @@ TEST(SimulateSwarmTest, TellsHowManyHold) {
 }
 
 TEST(SimulateSwarmTest, CountsOneClusterInTheSingular) {
-  const Result result = simulate({"--swarm", "1", "--seed", "1", "--only", "whole"});
+  const terminal::Result result = simulate({"--swarm", "1", "--seed", "1", "--only", "whole"});
 
   EXPECT_THAT(result.out, HasSubstr("\n1 whole cluster, "));
 }

@@ -12,9 +12,9 @@
 namespace rollcall::cli {
 
 /// Runs `rollcall-lab COMMAND WORDS…` in this process.
-inline Result run_command(const std::string& command, std::vector<std::string> words) {
+inline terminal::Result run_command(const std::string& command, std::vector<std::string> words) {
   words.insert(words.begin(), command);
-  return run_words(run_rollcall_lab, std::move(words));
+  return terminal::run_words(run_rollcall_lab, std::move(words));
 }
 
 }  // namespace rollcall::cli

@@ -12,7 +12,7 @@
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// A check of a flag's value: a whole number within bounds, said in words where it is none.
 inline auto whole_number(std::uint64_t least, std::uint64_t most) {
@@ -57,4 +57,4 @@ inline std::string check_duration(const std::string& text) {
   return parse_duration(text) ? "" : "'" + text + "' is not a duration, such as 500ms, 10s or 2m";
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

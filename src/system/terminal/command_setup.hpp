@@ -17,7 +17,7 @@
 #include "system/terminal/commands.hpp"
 
 /// CLI11, and the steps that most commands take to set themselves up with it.
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// Has the command call `run` with its options, which are returned for its flags to fill. They live
 /// as long as the command. `prepare` is called first, while words behind "--" can still be taken.
@@ -48,4 +48,4 @@ inline CLI::Option* add_duration(CLI::App& command, const std::string& flag, std
   return command.add_option(flag, value, help)->check(check_duration)->type_name("DURATION");
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

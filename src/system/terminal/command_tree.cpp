@@ -12,7 +12,7 @@
 
 #include "system/terminal/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 bool is_word(std::string_view text) {
@@ -98,4 +98,4 @@ std::vector<CommandNote> describe(const CLI::App& program) {
   return notes;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

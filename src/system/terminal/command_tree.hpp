@@ -11,7 +11,7 @@ class App;
 }
 
 /// The commands of a program as they are, for what is made from them: completions and manuals.
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// The value of a flag, or a positional argument.
 struct ValueNote {
@@ -57,4 +57,4 @@ struct CommandNote {
 /// All commands, each before its parts.
 std::vector<CommandNote> describe(const CLI::App& program);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

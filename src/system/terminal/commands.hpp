@@ -15,7 +15,7 @@ class App;
 
 /// One function a command family: it adds its commands and flags to the program. When the user
 /// chose one, its callback sets what to run; nothing runs before the whole line was understood.
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 struct Invocation {
   /// What stood behind "--", for commands that hand it on.
@@ -38,4 +38,4 @@ inline void take_text_behind(Invocation& invocation, std::string& text) {
 /// A new command of the program or of a family, with its one-line summary.
 CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& summary);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

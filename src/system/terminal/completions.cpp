@@ -7,7 +7,7 @@
 
 #include "base/phrases.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 using Commands = std::vector<CommandNote>;
@@ -272,4 +272,4 @@ std::string fish_completion(const Commands& commands) {
   return script;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -9,10 +9,10 @@
 
 /// Scripts with which shells complete commands, flags and the words that flags allow. They ask no
 /// agent, and do not start the program.
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 std::string bash_completion(const std::vector<CommandNote>& commands);
 std::string zsh_completion(const std::vector<CommandNote>& commands);
 std::string fish_completion(const std::vector<CommandNote>& commands);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -5,7 +5,7 @@
 #include "system/terminal/screen_line.hpp"
 #include "system/terminal/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 constexpr std::string_view pod_host = "gke-prod-europe-west3-default-pool-5f8a9c1d-x7k4";
@@ -30,4 +30,4 @@ TEST(CutAroundTest, NeverTakesMoreColumnsThanItHas) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

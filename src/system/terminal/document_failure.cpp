@@ -5,7 +5,7 @@
 #include <ranges>
 #include <utility>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 Failure failure_of(const documents::Problems& problems, const std::string& file,
                    std::string command) {
@@ -20,4 +20,4 @@ Failure failure_of(const documents::Problems& problems, const std::string& file,
   return failure;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

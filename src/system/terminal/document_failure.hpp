@@ -7,11 +7,11 @@
 #include "base/documents/problem.hpp"
 #include "system/terminal/failure.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// Why `command` does nothing with the scenario in `file`: its first problem, and the others below
 /// it. There is at least one.
 Failure failure_of(const documents::Problems& problems, const std::string& file,
                    std::string command);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

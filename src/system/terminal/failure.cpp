@@ -7,7 +7,7 @@
 
 #include "system/terminal/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 void Failure::add_problem(const std::string& text) {
   if (why.empty()) {
@@ -39,4 +39,4 @@ std::string to_text(const Failure& failure) {
   return text;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// What scripts may rely on.
 enum class ExitCode : std::uint8_t {
@@ -51,4 +51,4 @@ void remark(const std::string& what, const std::string& text);
 /// "rollcall: <what>: <why>; <what to do>", then the details, indented.
 std::string to_text(const Failure& failure);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -12,7 +12,7 @@
 
 #include "system/terminal/patient_output.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 // Failed writes are ignored: the terminal has gone, and whoever reads its keys notices.
@@ -86,4 +86,4 @@ void FullScreen::show(const std::vector<ScreenLine>& lines, Colours colours) {
   write_to_stdout(codes.append(end_codes));
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -10,7 +10,7 @@
 
 #include "system/terminal/screen_line.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 struct ScreenSize {
   std::size_t columns = 80;
@@ -49,4 +49,4 @@ class FullScreen {
   std::vector<std::string> shown_;
 };
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

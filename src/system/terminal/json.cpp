@@ -8,11 +8,11 @@
 
 #include "base/unicode_controls.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 void print_json(const Json& json) {
   std::cout << escape_unicode_controls(json.dump(2, ' ', false, Json::error_handler_t::replace))
             << '\n';
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

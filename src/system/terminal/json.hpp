@@ -4,7 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// JSON with its fields in the order in which they were added, or sent by an agent.
 using Json = nlohmann::ordered_json;
@@ -12,4 +12,4 @@ using Json = nlohmann::ordered_json;
 /// Prints as text with indentation.
 void print_json(const Json& json);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -9,7 +9,7 @@
 
 #include "base/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 constexpr char escape_byte = '\x1B';
@@ -115,4 +115,4 @@ std::vector<Key> KeyReader::finish() {
   return {Key{KeyKind::escape}};
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 enum class KeyKind : std::uint8_t {
   letter,
@@ -47,4 +47,4 @@ class KeyReader {
   std::string rest_;
 };
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

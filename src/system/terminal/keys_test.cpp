@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 using Keys = std::vector<Key>;
@@ -53,4 +53,4 @@ TEST(Keys, PassOverWhatIsNoKeyHere) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

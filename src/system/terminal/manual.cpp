@@ -8,7 +8,7 @@
 #include "base/phrases.hpp"
 #include "base/version.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 constexpr const char* end_of_page = R"(.SH EXIT STATUS
@@ -145,4 +145,4 @@ std::string manual_page(const std::vector<CommandNote>& commands) {
   return page + end_of_page;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -7,11 +7,11 @@
 
 #include "system/terminal/command_tree.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// The manual page with all commands, for man(1).
 ///
 /// Source: groff_man(7).
 std::string manual_page(const std::vector<CommandNote>& commands);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -9,7 +9,7 @@
 
 #include <unistd.h>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 bool write_to_stdout(std::string_view text) {
   while (!text.empty()) {
@@ -71,4 +71,4 @@ void PatientOutput::write_all() {
   }
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <thread>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// Writes all of it, past std::cout. False if nobody reads any more.
 bool write_to_stdout(std::string_view text);
@@ -48,4 +48,4 @@ class PatientOutput final : private std::streambuf {
   std::thread writer_;
 };
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -18,7 +18,7 @@
 #include "base/suggest.hpp"
 #include "base/version.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 using Words = std::vector<std::string>;
@@ -294,4 +294,4 @@ int run_program(const Program& program, int argc, const char* const* argv) {
   }
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -10,7 +10,7 @@
 
 /// What the programs of the command line have in common. Their commands are all `rollcall …` to the
 /// user, so messages and help texts say that in each of them.
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// The words of a command line, the first of them a command.
 using Line = std::span<const char* const>;
@@ -33,4 +33,4 @@ struct Program {
 /// ExitCode, except where a command hands on another's.
 int run_program(const Program& program, int argc, const char* const* argv);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -7,7 +7,7 @@
 
 #include "system/terminal/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 /// Where the letter begins that has this many before it.
@@ -122,4 +122,4 @@ std::string ScreenLine::codes(Colours colours) const {
   return codes;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

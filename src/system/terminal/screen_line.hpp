@@ -9,7 +9,7 @@
 
 #include "system/terminal/table.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// One line of a full screen: texts with their paint, cut where the screen ends.
 class ScreenLine {
@@ -50,4 +50,4 @@ std::string cut_to(std::string_view text, std::size_t columns);
 std::string cut_around(std::string_view text, std::size_t columns,
                        const std::vector<std::size_t>& places);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

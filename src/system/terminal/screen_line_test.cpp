@@ -6,7 +6,7 @@
 
 #include "system/terminal/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 TEST(ScreenLine, IsNeverWiderThanTheScreen) {
@@ -41,4 +41,4 @@ TEST(ScreenLine, IsPaintedOnlyWhereThereAreColours) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

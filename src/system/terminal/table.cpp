@@ -10,7 +10,7 @@
 #include "base/check.hpp"
 #include "system/terminal/text.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 constexpr std::size_t column_gap = 2;
@@ -95,4 +95,4 @@ std::string Table::text(Colours colours) const {
   return all;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

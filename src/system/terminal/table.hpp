@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 enum class Paint : std::uint8_t { none, green, yellow, red, dim, bold };
 
@@ -52,4 +52,4 @@ class Table {
   std::vector<std::vector<Cell>> rows_;
 };
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 TEST(CliTable, AlignsColumnsAndPadsNothingAtTheEnd) {
@@ -37,4 +37,4 @@ TEST(CliTable, LetsNoCellCommandTheTerminal) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// What one run of the program said and how it ended.
 struct Result {
@@ -31,4 +31,4 @@ inline Result run_words(int (*program)(int, const char* const*), std::vector<std
   return result;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -9,7 +9,7 @@
 
 #include "base/phrases.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 using namespace std::chrono_literals;
@@ -58,4 +58,4 @@ std::string age_text(std::chrono::system_clock::duration age) {
   return formatted("%ldd", seconds / 86'400);
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -8,7 +8,7 @@
 
 #include "base/phrases.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 using namespace std::chrono_literals;
@@ -52,4 +52,4 @@ TEST(CliText, NamesOnlyTheFirstFew) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

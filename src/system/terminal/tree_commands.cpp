@@ -11,7 +11,7 @@
 #include "system/terminal/completions.hpp"
 #include "system/terminal/manual.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 namespace {
 
 std::string completion_for(const std::string& shell, const CLI::App& program) {
@@ -42,4 +42,4 @@ void add_tree_commands(CLI::App& program, Invocation& invocation) {
   print_on_run(manual, invocation, [&program] { return manual_page(describe(program)); });
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -4,9 +4,9 @@
 
 #include "system/terminal/commands.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::terminal {
 
 /// `completion` and `man`, made from all commands of the program, those that are added later, too.
 void add_tree_commands(CLI::App& program, Invocation& invocation);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::terminal

@@ -22,7 +22,7 @@ constexpr const char* go_on =
 
 // --- The hosts -----------------------------------------------------------------------------------
 
-Outcome<SeenHosts> RemoteCluster::hosts(const Names& names) const {
+terminal::Outcome<SeenHosts> RemoteCluster::hosts(const Names& names) const {
   SeenHosts hosts;
   for (const RemoteHost& host : inventory_.hosts) {
     if (names.empty() || std::ranges::find(names, host.name) != names.end()) {
@@ -31,7 +31,7 @@ Outcome<SeenHosts> RemoteCluster::hosts(const Names& names) const {
   }
   for (const std::string& name : names) {
     if (std::ranges::find(inventory_.hosts, name, &RemoteHost::name) == inventory_.hosts.end()) {
-      return bad_usage("cluster", "'" + name + "' is not a host of " + inventory_.file);
+      return terminal::bad_usage("cluster", "'" + name + "' is not a host of " + inventory_.file);
     }
   }
   return hosts;
@@ -62,21 +62,21 @@ std::vector<std::string> RemoteCluster::complaints(const SeenHosts& hosts) {
   return lines;
 }
 
-Failure RemoteCluster::different_keys(const SeenHost& one, const SeenHost& other) {
+terminal::Failure RemoteCluster::different_keys(const SeenHost& one, const SeenHost& other) {
   return {.what = "cluster",
           .why = one.host->name + " and " + other.host->name + " have different keys in " +
                  remote_path::key,
           .todo = "stop the agent that belongs to another cluster, and remove its key"};
 }
 
-Outcome<void> RemoteCluster::result_of(const SeenHosts& hosts, const std::string& what) {
+terminal::Outcome<void> RemoteCluster::result_of(const SeenHosts& hosts, const std::string& what) {
   std::vector<std::string> failed = complaints(hosts);
   if (failed.empty()) return {};
-  return std::unexpected(Failure{.what = "cluster " + what,
-                                 .why = "failed on " + std::to_string(failed.size()) + " of " +
-                                        std::to_string(hosts.size()) + " hosts",
-                                 .todo = go_on,
-                                 .details = std::move(failed)});
+  return std::unexpected(terminal::Failure{.what = "cluster " + what,
+                                           .why = "failed on " + std::to_string(failed.size()) +
+                                                  " of " + std::to_string(hosts.size()) + " hosts",
+                                           .todo = go_on,
+                                           .details = std::move(failed)});
 }
 
 // --- Up and down ---------------------------------------------------------------------------------
@@ -108,8 +108,8 @@ RemoteCluster::Step RemoteCluster::run(const SeenHost& host, const std::string& 
   return result->status == 0 ? Step() : std::unexpected(last_words(*result));
 }
 
-Outcome<void> RemoteCluster::wait_until_all_see_all(SeenHosts& hosts,
-                                                    std::chrono::seconds patience) const {
+terminal::Outcome<void> RemoteCluster::wait_until_all_see_all(SeenHosts& hosts,
+                                                              std::chrono::seconds patience) const {
   const auto end = Clock::now() + patience;
   SeenHosts there;
   std::ranges::copy_if(hosts, std::back_inserter(there),
@@ -132,7 +132,7 @@ Outcome<void> RemoteCluster::wait_until_all_see_all(SeenHosts& hosts,
       }
       std::vector<std::string> failed = complaints(hosts);
       std::ranges::move(complaints(there), std::back_inserter(failed));
-      return std::unexpected(Failure{
+      return std::unexpected(terminal::Failure{
           .what = "cluster up",
           .why = blind->host->name + " does not see " + unseen->host->name + " after " +
                  std::to_string(patience.count()) + " s",
@@ -144,7 +144,7 @@ Outcome<void> RemoteCluster::wait_until_all_see_all(SeenHosts& hosts,
   }
 }
 
-Outcome<void> RemoteCluster::up(std::chrono::seconds patience) {
+terminal::Outcome<void> RemoteCluster::up(std::chrono::seconds patience) {
   auto all = hosts({});
   if (auto prepared = prepare(*all); !prepared) return prepared;
   on_each(*all, [&](SeenHost& host) {
@@ -161,7 +161,7 @@ Outcome<void> RemoteCluster::up(std::chrono::seconds patience) {
   return result;
 }
 
-Outcome<void> RemoteCluster::down(Files files) {
+terminal::Outcome<void> RemoteCluster::down(Files files) {
   auto all = hosts({});
   look(*all);
   // Also an agent that somebody has started by hand.

@@ -47,20 +47,20 @@ class RemoteCluster {
 
   /// Installs the program, the configuration, the key and the unit where they are missing. Agents
   /// that run are left as they are.
-  Outcome<void> set_up();
+  terminal::Outcome<void> set_up();
   /// Sets up what is missing, starts the agents, and waits until all see each other.
-  Outcome<void> up(std::chrono::seconds patience);
+  terminal::Outcome<void> up(std::chrono::seconds patience);
   /// Brings these hosts, or all, to the program and the settings of the inventory.
   ///
   /// Order: one host at a time, and only when all others are ready; the leader of the log last. The
   ///        first failure ends it.
-  Outcome<void> upgrade(const Names& names, std::chrono::seconds patience);
+  terminal::Outcome<void> upgrade(const Names& names, std::chrono::seconds patience);
   /// Has the agents leave, and not start again with their machines.
   using Files = launcher::DownOptions::Files;
-  Outcome<void> down(Files files);
+  terminal::Outcome<void> down(Files files);
 
   /// The hosts of these names, or all.
-  [[nodiscard]] Outcome<SeenHosts> hosts(const Names& names) const;
+  [[nodiscard]] terminal::Outcome<SeenHosts> hosts(const Names& names) const;
   /// Looks at them anew.
   void look(SeenHosts& hosts) const;
   [[nodiscard]] Ssh ssh_to(const RemoteHost& host) const { return {host, inventory_.ssh_config}; }
@@ -73,18 +73,19 @@ class RemoteCluster {
   void tell(const SeenHost& host, const std::string& what);
   /// Does it on every host that can be used. A host on which it fails cannot be used from then on.
   static void on_each(SeenHosts& hosts, const std::function<Step(SeenHost&)>& work);
-  Outcome<void> prepare(SeenHosts& hosts);
-  Outcome<void> open_programs();
+  terminal::Outcome<void> prepare(SeenHosts& hosts);
+  terminal::Outcome<void> open_programs();
   /// A host that uses QUIC gets the variant that has it.
   [[nodiscard]] const RemoteProgram& program_for(const SeenHost& host) const;
   /// Whether the host has the inventory's package or program.
   [[nodiscard]] bool has_program(const SeenHost& host) const;
   [[nodiscard]] Step install_program(const SeenHost& host) const;
-  Outcome<void> choose_configs(SeenHosts& hosts) const;
-  [[nodiscard]] Outcome<std::string> find_key(const SeenHosts& hosts) const;
-  [[nodiscard]] Outcome<std::string> create_key(const SeenHosts& hosts) const;
-  [[nodiscard]] Outcome<std::string> fetch_key(const SeenHost& host, const std::string& verb,
-                                               const std::string& script) const;
+  terminal::Outcome<void> choose_configs(SeenHosts& hosts) const;
+  [[nodiscard]] terminal::Outcome<std::string> find_key(const SeenHosts& hosts) const;
+  [[nodiscard]] terminal::Outcome<std::string> create_key(const SeenHosts& hosts) const;
+  [[nodiscard]] terminal::Outcome<std::string> fetch_key(const SeenHost& host,
+                                                         const std::string& verb,
+                                                         const std::string& script) const;
   Step install(SeenHost& host, const std::string& key, bool is_new_cluster, bool is_root_cluster);
   enum class Start : std::uint8_t {
     if_stopped,
@@ -100,14 +101,15 @@ class RemoteCluster {
                                std::chrono::seconds patience) const;
   Step renew(SeenHost& host, std::chrono::seconds patience);
   [[nodiscard]] bool is_outdated(const SeenHost& host) const;
-  [[nodiscard]] Outcome<void> wait_until_ready(SeenHosts others,
-                                               std::chrono::seconds patience) const;
-  [[nodiscard]] Outcome<void> wait_until_all_see_all(SeenHosts& hosts,
-                                                     std::chrono::seconds patience) const;
+  [[nodiscard]] terminal::Outcome<void> wait_until_ready(SeenHosts others,
+                                                         std::chrono::seconds patience) const;
+  [[nodiscard]] terminal::Outcome<void> wait_until_all_see_all(SeenHosts& hosts,
+                                                               std::chrono::seconds patience) const;
   /// Why hosts cannot be used, a line each.
   [[nodiscard]] static std::vector<std::string> complaints(const SeenHosts& hosts);
-  [[nodiscard]] static Failure different_keys(const SeenHost& one, const SeenHost& other);
-  [[nodiscard]] static Outcome<void> result_of(const SeenHosts& hosts, const std::string& what);
+  [[nodiscard]] static terminal::Failure different_keys(const SeenHost& one, const SeenHost& other);
+  [[nodiscard]] static terminal::Outcome<void> result_of(const SeenHosts& hosts,
+                                                         const std::string& what);
 
   const Inventory& inventory_;
   std::mutex telling_;

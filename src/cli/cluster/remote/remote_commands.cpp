@@ -43,18 +43,21 @@ std::string note_of(const SeenHost& host) {
 }
 
 void print_status(const SeenHosts& hosts) {
-  Table table({{"HOST"}, {"SERVICE"}, {"VERSION"}, {"PHASE"}, {"ALIVE", Align::right}, {"NOTE"}});
+  terminal::Table table(
+      {{"HOST"}, {"SERVICE"}, {"VERSION"}, {"PHASE"}, {"ALIVE", terminal::Align::right}, {"NOTE"}});
   for (const SeenHost& host : hosts) {
     const bool is_up = host.facts && host.facts->is_active;
-    table.add({host.host->name, Cell(service_of(host), is_up ? Paint::green : Paint::red),
-               is_up ? host.facts->version : "", is_up ? host.facts->phase : "",
-               is_up ? std::to_string(host.facts->alive.size()) : "", note_of(host)});
+    table.add(
+        {host.host->name,
+         terminal::Cell(service_of(host), is_up ? terminal::Paint::green : terminal::Paint::red),
+         is_up ? host.facts->version : "", is_up ? host.facts->phase : "",
+         is_up ? std::to_string(host.facts->alive.size()) : "", note_of(host)});
   }
-  std::cout << table.text(stdout_colours());
+  std::cout << table.text(terminal::stdout_colours());
 }
 
-Json status_json(const SeenHost& host) {
-  Json json{{"host", host.host->name}, {"service", service_of(host)}};
+terminal::Json status_json(const SeenHost& host) {
+  terminal::Json json{{"host", host.host->name}, {"service", service_of(host)}};
   if (host.facts && host.facts->is_active) {
     json["version"] = host.facts->version;
     json["phase"] = host.facts->phase;
@@ -73,32 +76,33 @@ void add_inventory_flag(CLI::App& command, RemoteOptions& options) {
       ->type_name("FILE");
 }
 
-Outcome<bool> is_remote(const RemoteOptions& options) {
+terminal::Outcome<bool> is_remote(const RemoteOptions& options) {
   const bool says_ssh = options.driver == "ssh";
   if (says_ssh && options.inventory.empty()) {
-    return bad_usage("cluster", "--driver ssh needs the list of hosts",
-                     "name it with --inventory FILE");
+    return terminal::bad_usage("cluster", "--driver ssh needs the list of hosts",
+                               "name it with --inventory FILE");
   }
   if (!options.inventory.empty() && !options.driver.empty() && !says_ssh) {
-    return bad_usage("cluster", "--inventory is for --driver ssh, not " + options.driver,
-                     "leave out one of the two");
+    return terminal::bad_usage("cluster", "--inventory is for --driver ssh, not " + options.driver,
+                               "leave out one of the two");
   }
   return !options.inventory.empty();
 }
 
-Outcome<ExitCode> with_cluster(const RemoteOptions& options,
-                               const std::function<Outcome<void>(RemoteCluster&)>& work) {
+terminal::Outcome<terminal::ExitCode> with_cluster(
+    const RemoteOptions& options,
+    const std::function<terminal::Outcome<void>(RemoteCluster&)>& work) {
   const auto inventory = read_inventory(options.inventory, static_variant(launcher::own_program()));
   if (!inventory) {
-    return std::unexpected(failure_of(inventory.error(), options.inventory, "cluster"));
+    return std::unexpected(terminal::failure_of(inventory.error(), options.inventory, "cluster"));
   }
   RemoteCluster cluster(*inventory);
   if (auto done = work(cluster); !done) return std::unexpected(done.error());
-  return ExitCode::done;
+  return terminal::ExitCode::done;
 }
 
-Outcome<ExitCode> remote_status(const RemoteOptions& options, StatusForm form) {
-  return with_cluster(options, [&](RemoteCluster& cluster) -> Outcome<void> {
+terminal::Outcome<terminal::ExitCode> remote_status(const RemoteOptions& options, StatusForm form) {
+  return with_cluster(options, [&](RemoteCluster& cluster) -> terminal::Outcome<void> {
     auto hosts = cluster.hosts({});
     if (!hosts) return std::unexpected(hosts.error());
     cluster.look(*hosts);
@@ -106,19 +110,19 @@ Outcome<ExitCode> remote_status(const RemoteOptions& options, StatusForm form) {
       print_status(*hosts);
       return {};
     }
-    Json list = Json::array();
+    terminal::Json list = terminal::Json::array();
     for (const SeenHost& host : *hosts) list.push_back(status_json(host));
-    print_json({{"driver", "ssh"}, {"hosts", list}});
+    terminal::print_json({{"driver", "ssh"}, {"hosts", list}});
     return {};
   });
 }
 
-Outcome<ExitCode> remote_exec(const RemoteOptions& options, const Names& names,
-                              const std::vector<std::string>& command) {
+terminal::Outcome<terminal::ExitCode> remote_exec(const RemoteOptions& options, const Names& names,
+                                                  const std::vector<std::string>& command) {
   std::string script = agent_environment();
   for (const std::string& word : command) script += shell_word(word) + " ";
   int status = 0;
-  const auto done = with_cluster(options, [&](RemoteCluster& cluster) -> Outcome<void> {
+  const auto done = with_cluster(options, [&](RemoteCluster& cluster) -> terminal::Outcome<void> {
     const auto hosts = cluster.hosts(names);
     if (!hosts) return std::unexpected(hosts.error());
     std::vector<std::string> failed;
@@ -152,13 +156,14 @@ Outcome<ExitCode> remote_exec(const RemoteOptions& options, const Names& names,
     });
     // The exit code of a single command is the command's own.
     if (failed.empty() || (hosts->size() == 1 && failed.size() == 1 && status != 0)) return {};
-    return std::unexpected(Failure{.what = "cluster exec",
-                                   .why = "the command failed on " + std::to_string(failed.size()) +
-                                          " of " + std::to_string(hosts->size()) + " hosts",
-                                   .details = failed});
+    return std::unexpected(terminal::Failure{.what = "cluster exec",
+                                             .why = "the command failed on " +
+                                                    std::to_string(failed.size()) + " of " +
+                                                    std::to_string(hosts->size()) + " hosts",
+                                             .details = failed});
   });
   if (!done) return std::unexpected(done.error());
-  return static_cast<ExitCode>(status);
+  return static_cast<terminal::ExitCode>(status);
 }
 
 // --- setup and upgrade ---------------------------------------------------------------------------
@@ -171,26 +176,28 @@ struct UpgradeFlags {
 };
 
 /// with_cluster(), for a command that only other machines have.
-Outcome<ExitCode> only_there(const RemoteOptions& options, const std::string& command,
-                             const std::function<Outcome<void>(RemoteCluster&)>& work) {
-  const auto refuse = [&command]() -> Outcome<ExitCode> {
-    return bad_usage("cluster " + command, "no hosts are given",
-                     "name the file that lists them with --inventory FILE");
+terminal::Outcome<terminal::ExitCode> only_there(
+    const RemoteOptions& options, const std::string& command,
+    const std::function<terminal::Outcome<void>(RemoteCluster&)>& work) {
+  const auto refuse = [&command]() -> terminal::Outcome<terminal::ExitCode> {
+    return terminal::bad_usage("cluster " + command, "no hosts are given",
+                               "name the file that lists them with --inventory FILE");
   };
   return here_or_there(options, refuse, [&] { return with_cluster(options, work); });
 }
 
 }  // namespace
 
-void add_remote_commands(CLI::App& family, Invocation& invocation, RemoteOptions& options) {
-  auto& setup = add_command(
+void add_remote_commands(CLI::App& family, terminal::Invocation& invocation,
+                         RemoteOptions& options) {
+  auto& setup = terminal::add_command(
       family, "setup", "Install rollcall on the machines of an inventory, without starting it");
   add_inventory_flag(setup, options);
   on_run<std::monostate>(setup, invocation, [&options](std::monostate) {
     return only_there(options, "setup", &RemoteCluster::set_up);
   });
 
-  auto& upgrade = add_command(
+  auto& upgrade = terminal::add_command(
       family, "upgrade",
       "Bring the machines of an inventory to its program and settings, one after the other");
   auto& flags = on_run<UpgradeFlags>(upgrade, invocation, [&options](const UpgradeFlags& given) {
@@ -201,8 +208,8 @@ void add_remote_commands(CLI::App& family, Invocation& invocation, RemoteOptions
     });
   });
   upgrade.add_option("hosts", flags.names, "Only these hosts; default: all")->type_name("HOST");
-  add_duration(upgrade, "--timeout", flags.timeout,
-               "How long to wait for each host until it is ready")
+  terminal::add_duration(upgrade, "--timeout", flags.timeout,
+                         "How long to wait for each host until it is ready")
       ->capture_default_str();
   add_inventory_flag(upgrade, options);
 }

@@ -25,17 +25,20 @@ void add_inventory_flag(CLI::App& command, RemoteOptions& options);
 /// Whether the command is for other machines.
 ///
 /// Errors: usage; the driver and the inventory contradict each other.
-Outcome<bool> is_remote(const RemoteOptions& options);
+terminal::Outcome<bool> is_remote(const RemoteOptions& options);
 
 /// Does something with the cluster of the inventory.
-Outcome<ExitCode> with_cluster(const RemoteOptions& options,
-                               const std::function<Outcome<void>(RemoteCluster&)>& work);
+terminal::Outcome<terminal::ExitCode> with_cluster(
+    const RemoteOptions& options,
+    const std::function<terminal::Outcome<void>(RemoteCluster&)>& work);
 enum class StatusForm : std::uint8_t { table, json };
-Outcome<ExitCode> remote_status(const RemoteOptions& options, StatusForm form);
-Outcome<ExitCode> remote_exec(const RemoteOptions& options, const std::vector<std::string>& names,
-                              const std::vector<std::string>& command);
+terminal::Outcome<terminal::ExitCode> remote_status(const RemoteOptions& options, StatusForm form);
+terminal::Outcome<terminal::ExitCode> remote_exec(const RemoteOptions& options,
+                                                  const std::vector<std::string>& names,
+                                                  const std::vector<std::string>& command);
 
 /// setup and upgrade, which only other machines need.
-void add_remote_commands(CLI::App& family, Invocation& invocation, RemoteOptions& options);
+void add_remote_commands(CLI::App& family, terminal::Invocation& invocation,
+                         RemoteOptions& options);
 
 }  // namespace rollcall::cli

@@ -8,10 +8,10 @@
 
 namespace rollcall::cli {
 
-Outcome<void> RemoteCluster::open_programs() {
+terminal::Outcome<void> RemoteCluster::open_programs() {
   if (!inventory_.package.empty()) {
     auto package = RemotePackage::open(inventory_.package);
-    if (!package) return refused("cluster", package.error());
+    if (!package) return terminal::refused("cluster", package.error());
     package_ = *std::move(package);
     return {};
   }
@@ -19,7 +19,7 @@ Outcome<void> RemoteCluster::open_programs() {
     for (const std::filesystem::path& file : {host.program, quic_variant(host.program)}) {
       if (programs_.contains(file)) continue;
       auto program = RemoteProgram::open(file);
-      if (!program) return refused("cluster", program.error());
+      if (!program) return terminal::refused("cluster", program.error());
       programs_.emplace(file, *std::move(program));
     }
   }
@@ -43,10 +43,10 @@ RemoteCluster::Step RemoteCluster::install_program(const SeenHost& host) const {
   return package_ ? package_->install(ssh) : program_for(host).install(ssh, *host.facts);
 }
 
-Outcome<void> RemoteCluster::choose_configs(SeenHosts& hosts) const {
+terminal::Outcome<void> RemoteCluster::choose_configs(SeenHosts& hosts) const {
   std::vector<std::string> members;
   const auto failure = [this](const documents::Problems& problems) {
-    return std::unexpected(failure_of(problems, inventory_.file, "cluster"));
+    return std::unexpected(terminal::failure_of(problems, inventory_.file, "cluster"));
   };
   for (const SeenHost& host : hosts) {
     const auto address = member_address(*host.host, host.facts ? host.facts->address : "");
@@ -65,7 +65,7 @@ Outcome<void> RemoteCluster::choose_configs(SeenHosts& hosts) const {
 }
 
 /// The cluster's, or a new one.
-Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
+terminal::Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
   const SeenHost* owner = nullptr;
   std::string unseen;
   for (const SeenHost& host : hosts) {
@@ -77,13 +77,13 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
   if (owner == nullptr && unseen.empty()) return create_key(hosts);
   if (owner == nullptr) {
     // With a new key, the others would begin a second cluster.
-    return std::unexpected(
-        Failure{.what = "cluster",
-                .why = "no host that can be reached has the cluster's key, and these cannot be "
-                       "reached: " +
-                       unseen,
-                .todo = "make them reachable; for a new cluster, take them out of the inventory",
-                .details = complaints(hosts)});
+    return std::unexpected(terminal::Failure{
+        .what = "cluster",
+        .why = "no host that can be reached has the cluster's key, and these cannot be "
+               "reached: " +
+               unseen,
+        .todo = "make them reachable; for a new cluster, take them out of the inventory",
+        .details = complaints(hosts)});
   }
   for (const SeenHost& host : hosts) {
     const bool differs = host.facts && !host.facts->key_hash.empty() && !host.facts->is_active &&
@@ -94,15 +94,16 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
 }
 
 /// One host decides, so that runs which overlap hand out the same key.
-Outcome<std::string> RemoteCluster::create_key(const SeenHosts& hosts) const {
+terminal::Outcome<std::string> RemoteCluster::create_key(const SeenHosts& hosts) const {
   const auto first =
       std::ranges::find_if(hosts, [](const SeenHost& host) { return host.facts->has_systemd; });
-  if (first == hosts.end()) return refused("cluster", "no host has systemd");
+  if (first == hosts.end()) return terminal::refused("cluster", "no host has systemd");
   return fetch_key(*first, "create", first_key_script(seal::new_key() + "\n"));
 }
 
-Outcome<std::string> RemoteCluster::fetch_key(const SeenHost& host, const std::string& verb,
-                                              const std::string& script) const {
+terminal::Outcome<std::string> RemoteCluster::fetch_key(const SeenHost& host,
+                                                        const std::string& verb,
+                                                        const std::string& script) const {
   const auto key = ssh_to(*host.host).run(script);
   std::string why = "the file is not one of keys";
   if (!key) {
@@ -112,8 +113,8 @@ Outcome<std::string> RemoteCluster::fetch_key(const SeenHost& host, const std::s
   } else if (seal::KeyRing::parse(key->out, inventory_.cluster)) {
     return key->out;
   }
-  return refused("cluster",
-                 "cannot " + verb + " the cluster's key on " + host.host->name + ": " + why);
+  return terminal::refused(
+      "cluster", "cannot " + verb + " the cluster's key on " + host.host->name + ": " + why);
 }
 
 RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& key,
@@ -155,7 +156,7 @@ RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& ke
   return {};
 }
 
-Outcome<void> RemoteCluster::prepare(SeenHosts& hosts) {
+terminal::Outcome<void> RemoteCluster::prepare(SeenHosts& hosts) {
   if (auto opened = open_programs(); !opened) return opened;
   // Wrong settings are refused before any host is asked.
   if (auto checked = choose_configs(hosts); !checked) return checked;
@@ -174,7 +175,7 @@ Outcome<void> RemoteCluster::prepare(SeenHosts& hosts) {
   return {};
 }
 
-Outcome<void> RemoteCluster::set_up() {
+terminal::Outcome<void> RemoteCluster::set_up() {
   auto all = hosts({});
   if (auto prepared = prepare(*all); !prepared) return prepared;
   return result_of(*all, "setup");

@@ -29,7 +29,7 @@ int turn_of(const SeenHost& host, std::size_t hosts) {
   return host.facts->leads_log ? 2 : 1;
 }
 
-Failure stopped(const std::string& host, const std::string& why) {
+terminal::Failure stopped(const std::string& host, const std::string& why) {
   return {.what = "cluster upgrade",
           .why = host + ": " + why,
           .todo = "no further host was touched; correct that, and run the same command again"};
@@ -43,8 +43,8 @@ bool RemoteCluster::is_outdated(const SeenHost& host) const {
          (is_own_config(facts.config) && needs_restart(facts.config, host.config));
 }
 
-Outcome<void> RemoteCluster::wait_until_ready(SeenHosts others,
-                                              std::chrono::seconds patience) const {
+terminal::Outcome<void> RemoteCluster::wait_until_ready(SeenHosts others,
+                                                        std::chrono::seconds patience) const {
   const auto end = Clock::now() + patience;
   const auto why_not = [this](const SeenHost& host) {
     return not_ready(host, inventory_.hosts.size());
@@ -85,7 +85,7 @@ RemoteCluster::Step RemoteCluster::renew(SeenHost& host, std::chrono::seconds pa
   return run_agent(host, Start::anew, patience);
 }
 
-Outcome<void> RemoteCluster::upgrade(const Names& names, std::chrono::seconds patience) {
+terminal::Outcome<void> RemoteCluster::upgrade(const Names& names, std::chrono::seconds patience) {
   if (auto opened = open_programs(); !opened) return opened;
   auto chosen = hosts(names);
   if (!chosen) return std::unexpected(chosen.error());
