@@ -5,9 +5,9 @@
 #include "system/terminal/commands.hpp"
 
 /// The commands of `rollcall-lab`.
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 
 void add_simulate_commands(CLI::App& program, terminal::Invocation& invocation);  // simulate
 void add_plan_command(CLI::App& program, terminal::Invocation& invocation);       // plan
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

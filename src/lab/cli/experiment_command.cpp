@@ -15,7 +15,7 @@
 #include "system/terminal/json.hpp"
 #include "system/terminal/table.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 using lab::Experiment;
@@ -231,4 +231,4 @@ terminal::Outcome<terminal::ExitCode> simulate_experiment(const SimulateOptions&
   return reported;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

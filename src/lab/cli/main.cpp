@@ -3,5 +3,5 @@
 #include "lab/cli/program.hpp"
 
 int main(int argc, char** argv) {
-  return rollcall::cli::run_rollcall_lab(argc, argv);
+  return rollcall::lab::cli::run_rollcall_lab(argc, argv);
 }

@@ -23,7 +23,7 @@
 #include "system/terminal/checks.hpp"
 #include "system/terminal/table.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 using namespace std::chrono_literals;
@@ -283,4 +283,4 @@ void add_plan_command(CLI::App& program, terminal::Invocation& invocation) {
       [options, &invocation] { invocation.action = [options] { return run_plan(*options); }; });
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

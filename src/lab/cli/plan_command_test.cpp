@@ -9,7 +9,7 @@
 
 #include "lab/cli/test_run.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 using testing::HasSubstr;
@@ -95,4 +95,4 @@ TEST(PlanCommand, HasHelp) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

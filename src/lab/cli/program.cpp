@@ -7,7 +7,7 @@
 #include "lab/cli/commands.hpp"
 #include "system/terminal/program.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 std::string lab_overview() {
@@ -37,4 +37,4 @@ int run_rollcall_lab(int argc, const char* const* argv) {
                                argv);
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

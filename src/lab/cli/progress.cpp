@@ -11,7 +11,7 @@
 
 #include <unistd.h>
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 using namespace std::chrono_literals;
@@ -69,4 +69,4 @@ void ProgressLine::hide() {
   if (std::exchange(is_shown_, false)) out_ << erase_line << std::flush;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

@@ -8,7 +8,7 @@
 #include <iosfwd>
 #include <string>
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 
 /// Says on stderr how far a long run has come. On a terminal that is one line, written anew each
 /// time, of which nothing remains; in a file or a pipe it is now and then a line more.
@@ -39,4 +39,4 @@ class ProgressLine {
   bool is_shown_ = false;
 };
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 using namespace std::chrono_literals;
@@ -46,4 +46,4 @@ TEST_F(ProgressLineTest, OnATerminalOneLineIsWrittenAnewAndNothingRemains) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

@@ -11,7 +11,7 @@
 #include "lab/cli/simulate_options.hpp"
 #include "system/terminal/checks.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 constexpr std::uint64_t seed_max = std::numeric_limits<std::uint64_t>::max() / 2;
@@ -112,4 +112,4 @@ void add_simulate_commands(CLI::App& program, terminal::Invocation& invocation) 
       [options, &invocation] { invocation.action = [options] { return run_simulate(*options); }; });
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

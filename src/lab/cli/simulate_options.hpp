@@ -11,7 +11,7 @@
 
 #include "system/terminal/failure.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 
 /// What `rollcall simulate` was told.
 struct SimulateOptions {
@@ -54,4 +54,4 @@ terminal::Outcome<terminal::ExitCode> simulate_scenario(const SimulateOptions& o
 /// Runs drawn scenarios, and cuts those that fail down to small ones.
 terminal::Outcome<terminal::ExitCode> simulate_swarm(const SimulateOptions& options);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

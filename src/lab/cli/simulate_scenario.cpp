@@ -18,7 +18,7 @@
 #include "system/terminal/json.hpp"
 #include "system/terminal/table.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 using lab::Measure;
@@ -286,4 +286,4 @@ terminal::Outcome<terminal::ExitCode> simulate_scenario(const SimulateOptions& o
   return report.holds() ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

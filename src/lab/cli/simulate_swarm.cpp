@@ -17,7 +17,7 @@
 #include "system/terminal/json.hpp"
 #include "system/terminal/table.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 /// Making a failure small takes hundreds of runs; after so many failures the rest is only told.
@@ -198,4 +198,4 @@ terminal::Outcome<terminal::ExitCode> simulate_swarm(const SimulateOptions& opti
   return result.holds() ? terminal::ExitCode::done : terminal::ExitCode::refused;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

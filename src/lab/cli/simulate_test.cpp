@@ -13,7 +13,7 @@
 #include "lab/cli/simulate_text.hpp"
 #include "lab/cli/test_run.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 namespace {
 
 using namespace std::chrono_literals;
@@ -194,4 +194,4 @@ TEST(SimulateTextTest, QuotesWhatAShellWouldSplit) {
 }
 
 }  // namespace
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

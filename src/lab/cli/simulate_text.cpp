@@ -7,7 +7,7 @@
 #include <cstdio>
 #include <iostream>
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 
 using namespace std::chrono_literals;
 
@@ -57,4 +57,4 @@ std::vector<std::string> lines_of(std::string_view text) {
   return lines;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

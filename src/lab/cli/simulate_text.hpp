@@ -10,7 +10,7 @@
 #include "base/time.hpp"
 #include "lab/runner.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 
 /// "12.35", with the given number of decimals.
 std::string decimals(double number, int digits);
@@ -23,4 +23,4 @@ std::vector<std::string> lines_of(std::string_view text);
 /// The bounds that the run broke, and what the checkers object to, indented.
 void print_objections(const lab::RunResult& run);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli

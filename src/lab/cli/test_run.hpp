@@ -9,7 +9,7 @@
 #include "lab/cli/program.hpp"
 #include "system/terminal/test_run.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::lab::cli {
 
 /// Runs `rollcall-lab COMMAND WORDS…` in this process.
 inline terminal::Result run_command(const std::string& command, std::vector<std::string> words) {
@@ -17,4 +17,4 @@ inline terminal::Result run_command(const std::string& command, std::vector<std:
   return terminal::run_words(run_rollcall_lab, std::move(words));
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::lab::cli
