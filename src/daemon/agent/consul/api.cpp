@@ -19,7 +19,7 @@
 #include "system/http/gated_stream.hpp"
 #include "system/http/target.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using http::Request;
@@ -292,4 +292,4 @@ std::optional<Json> ConsulApi::about_log(const std::string& path, const MemberLi
   return peers;
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -17,7 +17,7 @@
 #include "system/http/guard.hpp"
 #include "system/http/router.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 /// A copy that has the token in the header Authorization, wherever the client has put it.
 http::Request with_token(const http::Request& request);
@@ -66,4 +66,4 @@ class ConsulApi {
   agent::ServiceDirectory directory_;
 };
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -12,7 +12,7 @@
 #include "daemon/agent/consul/read.hpp"
 #include "daemon/agent/consul/registration.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using agent::AuditKind;
@@ -278,4 +278,4 @@ const std::vector<ChangePath>& change_paths() {
   return paths;
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -15,7 +15,7 @@
 #include "system/http/router.hpp"
 
 /// What clients of Consul change.
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 struct Change {
   agent::AgentPort& agent;
@@ -48,4 +48,4 @@ const std::vector<ChangePath>& change_paths();
 
 using agent::find_service;
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -12,7 +12,7 @@
 #include "daemon/discovery/members_test.hpp"
 #include "system/http/recording_responder_test.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using namespace std::chrono_literals;
@@ -468,4 +468,4 @@ TEST_F(ConsulApiTest, JoinsAtItsOwnPortUnlessAnotherIsGiven) {
 }
 
 }  // namespace
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

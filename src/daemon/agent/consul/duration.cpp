@@ -6,7 +6,7 @@
 
 #include "base/text.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 std::optional<Duration> parse_go_duration(std::string_view text) {
   constexpr std::string_view number = "0123456789.";
@@ -23,4 +23,4 @@ std::optional<Duration> parse_go_duration(std::string_view text) {
   return sum;
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -7,9 +7,9 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 /// A duration as Go writes it: "1m30s", "9.98s", "120000ms". Nothing: it is none.
 std::optional<Duration> parse_go_duration(std::string_view text);
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -12,7 +12,7 @@
 #include "daemon/agent/api/api_json.hpp"
 #include "daemon/agent/consul/duration.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 std::string folded(std::string_view name) {
@@ -168,4 +168,4 @@ void FieldReader::finish(std::initializer_list<std::string_view> ignored) {
   }
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

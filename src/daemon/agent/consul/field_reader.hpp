@@ -14,7 +14,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 /// Reads the fields of one object, whether they are written ServiceID, serviceid or service_id. One
 /// that is missing, null, empty or wrong has its default. An object may stand in a list of one,
@@ -65,4 +65,4 @@ class FieldReader {
   std::set<std::string> read_;
 };
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

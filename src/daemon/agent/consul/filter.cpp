@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "daemon/agent/consul/filter_comparison.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -186,4 +186,4 @@ std::expected<Filter, std::string> parse_filter(std::string_view text, const Jso
   return FilterParser(std::move(*tokens), fields).parse();
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -9,7 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 /// Whether an object of an answer is wanted.
 using Filter = std::function<bool(const nlohmann::ordered_json& object)>;
@@ -25,4 +25,4 @@ using Filter = std::function<bool(const nlohmann::ordered_json& object)>;
 std::expected<Filter, std::string> parse_filter(std::string_view text,
                                                 const nlohmann::ordered_json& fields);
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

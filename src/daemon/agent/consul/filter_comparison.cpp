@@ -16,7 +16,7 @@
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -191,4 +191,4 @@ std::expected<Filter, std::string> make_comparison(const Json& fields, const Que
                     .is_negated = is_negated};
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -10,7 +10,7 @@
 
 #include "daemon/agent/consul/filter.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 enum class Operation : std::uint8_t { equals, contains, matches, is_empty };
 
@@ -29,4 +29,4 @@ struct Question {
 std::expected<Filter, std::string> make_comparison(const nlohmann::ordered_json& fields,
                                                    const Question& question, bool is_negated);
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

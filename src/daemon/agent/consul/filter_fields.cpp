@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -103,4 +103,4 @@ const Json& catalog_fields() {
   return fields;
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

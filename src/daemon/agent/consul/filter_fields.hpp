@@ -9,7 +9,7 @@
 /// does not have, so they always are as in a service that does not use them.
 ///
 /// Source: hashicorp/consul, website/content/api-docs, the tables "Filtering".
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 const nlohmann::ordered_json& node_fields();
 const nlohmann::ordered_json& service_fields();
@@ -19,4 +19,4 @@ const nlohmann::ordered_json& health_fields();
 /// Of /v1/catalog/service and /v1/catalog/services.
 const nlohmann::ordered_json& catalog_fields();
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -11,7 +11,7 @@
 #include "base/address.hpp"
 #include "daemon/agent/api/api_json.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -235,4 +235,4 @@ Json agent_member_json(const Member& member) {
           {"Status", status_of(member.state)}};
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -13,7 +13,7 @@
 /// Members and services in the words of Consul's HTTP API.
 ///
 /// Source: developer.hashicorp.com, "Consul HTTP API".
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 /// What these clients call a datacenter is the name of the cluster.
 struct Place {
@@ -51,4 +51,4 @@ inline constexpr std::string_view tag_override_key = "tag-override";
 inline constexpr std::string_view node_drain_id = "_node_maintenance";
 inline constexpr std::string_view service_drain_prefix = "_service_maintenance:";
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

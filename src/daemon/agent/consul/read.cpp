@@ -22,7 +22,7 @@
 #include "daemon/agent/consul/filter_fields.hpp"
 #include "daemon/discovery/distance.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using namespace std::chrono_literals;
@@ -331,4 +331,4 @@ http::Response json_response(const Json& json, std::uint64_t index) {
   return response;
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

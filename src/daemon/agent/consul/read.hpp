@@ -21,7 +21,7 @@
 /// What clients of Consul read, now or as soon as it changes.
 ///
 /// Source: developer.hashicorp.com, "Blocking Queries".
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 using discovery::Catalog;
 
@@ -76,4 +76,4 @@ http::Response text_response(unsigned status, std::string text);
 http::Response permission_denied(const std::string& why);
 http::Response json_response(const nlohmann::ordered_json& json, std::uint64_t index);
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

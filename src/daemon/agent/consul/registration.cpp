@@ -15,7 +15,7 @@
 #include "daemon/agent/consul/field_reader.hpp"
 #include "daemon/agent/consul/objects.hpp"
 
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -248,4 +248,4 @@ std::expected<ReportCheck, std::string> report_in(const Json& body) {
   });
 }
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul

@@ -12,7 +12,7 @@
 #include "rollcall/service_change.hpp"
 
 /// What clients of Consul register, as services of rollcall.
-namespace rollcall::consul {
+namespace rollcall::agent::consul {
 
 /// Only a file may name a command. Its numbers and switches come as text.
 enum class From : std::uint8_t { request, file };
@@ -31,4 +31,4 @@ std::expected<RegisterCheck, std::string> check_in(const nlohmann::ordered_json&
 /// The body of agent/check/update; which check it is about is left empty.
 std::expected<ReportCheck, std::string> report_in(const nlohmann::ordered_json& body);
 
-}  // namespace rollcall::consul
+}  // namespace rollcall::agent::consul
