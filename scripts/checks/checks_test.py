@@ -2,6 +2,7 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """The checks object to what they forbid, and only to that."""
+import graphlib
 import pathlib
 import shutil
 import subprocess
@@ -113,6 +114,31 @@ class Layers(unittest.TestCase):
             self.assertEqual(1, len(layer_problems("src/embedded/runtime/a.cpp", line)), header)
         self.assertEqual([], layer_problems("src/embedded/runtime/a_test.cpp",
                                             "#include <gtest/gtest.h>"))
+
+    def test_has_eight_folders_without_a_cycle(self):
+        top = {room: folder.split("/")[0] for room, folder in layers.FOLDERS.items()}
+        uses = {folder: set() for folder in top.values()}
+        for room, folder in top.items():
+            uses[folder] |= {top[used] for used in layers.ROOMS[room] - {"rollcall"}} - {folder}
+        self.assertEqual(8, len(list(graphlib.TopologicalSorter(uses).static_order())))
+        self.assertEqual({"base"}, uses["protocol"])
+        self.assertEqual({"base"}, uses["system"])
+        self.assertEqual({"base", "protocol", "system"}, uses["lab"])
+
+    def test_refuses_a_file_outside_all_rooms(self):
+        self.assertEqual(1, len(layer_problems("src/protocol/a.cpp", "")))
+
+    def test_keeps_each_room_in_its_namespace(self):
+        for folder, name, body, expected in [
+            ("system/io/tls", "runtime", "int a;\n", 1),
+            ("system/io/tls", "io", "int a;\n", 0),
+            ("lab/cli", "cli", "int a;\n", 1),
+            ("lab/cli", "lab::cli", "int a;\n", 0),
+            ("daemon/agent/consul", "agent::consul", "int a;\n", 0),
+            ("daemon/agent/api", "runtime", "class AgentMonitor;\n", 0),
+        ]:
+            text = f"namespace rollcall::{name} {{\n{body}}}  // namespace rollcall::{name}\n"
+            self.assertEqual(expected, len(layer_problems(f"src/{folder}/a.cpp", text)), text)
 
     def test_allows_the_direction(self):
         for path, header in [

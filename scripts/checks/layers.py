@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The dependency rule of ARCHITECTURE.md, on every #include of the tree.
 
-The pure rooms see neither the operating system nor a third party.
+The pure rooms see neither the operating system nor a third party, except that seal has libsodium.
+A room's code is in the room's namespace.
 """
 import pathlib
 import re
@@ -80,8 +81,10 @@ INNER_ROOMS = {
         "embedding", "quic", "node", "etcd", "agreement", "network", "storage"},
 }
 PURE = {
-    "election", "base", "schema", "wire", "gossip", "registry", "consensus", "member", "sim",
-    "rollcall"}
+    "election", "base", "schema", "sim", "rollcall",
+    *(room for room, folder in FOLDERS.items() if folder.startswith("protocol/"))}
+# Threads share an Identity, so it locks the set of certificates that it has verified.
+MUTEX_OF_IDENTITY = ("src/protocol/seal/identity.hpp", "mutex")
 
 # third party: the rooms that may see it, or the folder of a room.
 PARTIES = {
@@ -122,6 +125,9 @@ WORLDLY = {
     "stop_token", "thread",
 }
 
+NAMESPACE = re.compile(r"^namespace rollcall::([\w:]+) \{\n(.*?)^\}  // namespace rollcall",
+                       re.MULTILINE | re.DOTALL)
+DECLARATIONS = re.compile(r"(?:(?:class|struct|enum class) [\w :]+;\n)+")
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 
 
@@ -195,6 +201,19 @@ def problem_with(room: str, folder: str, is_test: bool, bracket: str, header: st
     return None
 
 
+def namespace_problems(path: pathlib.PurePath, room: str, text: str) -> list[str]:
+    """The namespace rollcall is open to all rooms, because the public types are in it."""
+    own = room.replace("_", "::")
+    problems = []
+    for match in NAMESPACE.finditer(text):
+        is_own = room == "base" or f"{match[1]}::".startswith(f"{own}::")
+        # Boost.Describe finds a description only in the namespace of its type.
+        if not (is_own or DECLARATIONS.fullmatch(match[2]) or "BOOST_DESCRIBE" in match[2]):
+            number = text.count("\n", 0, match.start()) + 1
+            problems.append(f"{path}:{number}: {room} must not use the namespace {match[1]}")
+    return problems
+
+
 def check(path: pathlib.PurePath, text: str) -> list[str]:
     room = room_of(path)
     if room is None:
@@ -207,16 +226,16 @@ def check(path: pathlib.PurePath, text: str) -> list[str]:
         match = INCLUDE.match(line)
         if match:
             problem = problem_with(room, folder, is_test, match.group(1), match.group(2))
-            if problem:
+            if problem and (path.as_posix(), match.group(2)) != MUTEX_OF_IDENTITY:
                 problems.append(f"{path}:{number}: {problem}")
-    return problems
+    return problems + namespace_problems(path, room, text)
 
 
 def main() -> int:
     problems = []
     for path in tree.files(".cpp", ".hpp"):
         problems += check(path, (tree.ROOT / path).read_text())
-    return tree.report(problems, "includes against the dependency rule")
+    return tree.report(problems, "includes or namespaces against the dependency rule")
 
 
 if __name__ == "__main__":

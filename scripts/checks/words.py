@@ -32,6 +32,8 @@ SLEEPS = [(r"\b(sleep_for|sleep_until|usleep|nanosleep|(?<![\w.])sleep)\s*\(",
 NO_SLEEP = ("tests/simulation/", "tests/scenario/", "tests/fuzz/")
 NO_SLEEP_OUTSIDE_TESTS = {"runtime", "http", "agent"}
 PURE = layers.PURE - {"rollcall"}
+# See layers.MUTEX_OF_IDENTITY.
+IDENTITY = "src/protocol/seal/identity"
 # In comments too.
 TEXT_WORDS = [
     (r"\b(TODO|FIXME|XXX|HACK)\b(?!\(#\d+\))", "name the issue: TODO(#12)"),
@@ -72,7 +74,7 @@ def check(path: pathlib.PurePath, text: str) -> list[str]:
     room = layers.room_of(path)
     is_test = "_test." in path.name or path.name.startswith("test_")
     problems = search(path, text, TEXT_WORDS) + search(path, code, CODE_WORDS)
-    if room in PURE and not is_test:
+    if room in PURE and not is_test and path.with_suffix("").as_posix() != IDENTITY:
         problems += search(path, code, PURE_WORDS)
     if (room in PURE or (room in NO_SLEEP_OUTSIDE_TESTS and not is_test)
             or path.as_posix().startswith(NO_SLEEP)):

@@ -25,7 +25,7 @@
 
 namespace rollcall::runtime {
 class Bell;
-}
+}  // namespace rollcall::runtime
 
 /// What the routes of the HTTP API are made of.
 namespace rollcall::agent {
