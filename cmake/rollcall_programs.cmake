@@ -51,7 +51,7 @@ if(ROLLCALL_EXAMPLES)
     rollcall_snippets("${document}")
   endforeach()
   if(TARGET rollcall_system_tests)
-    add_dependencies(rollcall_system_tests rollcall_snippet_README_1)
+    add_dependencies(rollcall_system_tests rollcall_example_hello)
   endif()
 endif()
 

@@ -47,12 +47,11 @@ INSTANTIATE_TEST_SUITE_P(Compilers, EmbeddingTest, testing::Values("g++", "clang
                            return instance.param == "g++" ? "gcc" : "clang";
                          });
 
-/// The snippet of README.md, which this build has compiled as it stands there.
-TEST(ReadmeTest, ItsProgramSaysTheSameEachTimeOnABusyMachine) {
+TEST(HelloExampleTest, SaysTheSameEachTimeOnABusyMachine) {
   constexpr int rounds = 6;
   constexpr int at_once = 10;
   const auto program =
-      std::filesystem::path(ROLLCALL_BINARY).parent_path() / "rollcall_snippet_README_1";
+      std::filesystem::path(ROLLCALL_BINARY).parent_path() / "rollcall_example_hello";
   for (int round = 0; round < rounds; ++round) {
     const test::TempDirectory directory;
     const auto file = [&](int i) { return directory.path() / std::to_string(i); };

@@ -88,7 +88,7 @@ TEST_F(PackageTest, AreAsDebianExpects) {
   EXPECT_THAT(unit.err, testing::Not(testing::HasSubstr("rollcall.service"))) << unit.err;
 }
 
-/// The README's program, in a project outside of this one.
+/// examples/hello.cpp, in a project outside of this one.
 class InstalledLibraryTest : public PackageTest {
  protected:
   void SetUp() override {

@@ -56,7 +56,6 @@ endforeach()
 add_executable(app main.cpp)
 target_link_libraries(app PRIVATE rollcall::rollcall)
 add_test(NAME app COMMAND app)
-# The README's program.
 add_executable(hello "${rollcall_SOURCE_DIR}/examples/hello.cpp")
 target_link_libraries(hello PRIVATE rollcall::rollcall)
 add_test(NAME hello COMMAND hello)
