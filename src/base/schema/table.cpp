@@ -126,8 +126,8 @@ constexpr auto keys = std::to_array<Key>({
     {"http.allow_get_mutations", of<&S::http_allow_get_mutations>(SwitchField{}),
      "Also accept GET for /join, /leave, /switch and /set, which older clients use."},
     {"token-file", of<&S::token_file>(PathField{}),
-     "Require a token from clients of the HTTP API. The file has one ROLE HASH [COMMENT] per line, "
-     "as 'rollcall token create' prints it; it is reread when it changes."},
+     "Require a token from clients of the HTTP API. The file has one ROLE[:PREFIXES] HASH [NAME] "
+     "per line, as 'rollcall token create' prints it; it is reread when it changes."},
     {"open-metrics", of<&S::open_metrics>(SwitchField{}), "Answer /metrics without a token."},
     {"http-cert-file", of<&S::http_cert_file>(PathField{}),
      "Serve the HTTP API over TLS: a PEM file with the certificate, followed by any intermediate "
