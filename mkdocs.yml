@@ -39,6 +39,7 @@ nav:
       - Coming from another system: coming-from.md
   - Operate:
       - Operations: operations.md
+      - Upgrading: upgrading.md
       - Networks: networks.md
       - Many machines over ssh: rollout.md
       - Containers: containers.md
