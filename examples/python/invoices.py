@@ -10,10 +10,12 @@ CLAIM = "UPDATE offsets SET token = %s WHERE shard = %s AND token <= %s RETURNIN
 SAVE = "UPDATE offsets SET position = %s WHERE shard = %s AND token = %s"
 READ = "SELECT position, price FROM orders WHERE shard = %s AND position > %s ORDER BY 1 LIMIT 50"
 BILL = "INSERT INTO invoices (shard, position, cents) VALUES (%s, %s, %s)"
+# Otherwise a worker that is paused in a transaction would keep its successor's row locked.
+OPTIONS = "-c idle_in_transaction_session_timeout=10s"
 
 
 def bill(shard: rollcall.OwnedShard) -> None:
-    with psycopg.connect(autocommit=True) as db:
+    with psycopg.connect(autocommit=True, options=OPTIONS) as db:
         if not (claim := db.execute(CLAIM, [shard.token, shard.number, shard.token]).fetchone()):
             raise rollcall.LeadershipLost("the shard has a later owner, or no row")
         position = claim[0]

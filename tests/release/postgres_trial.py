@@ -5,7 +5,8 @@
 
 Each load of a shard takes 2 s, and one shard has an order that cannot be billed. While orders
 arrive, the workers are replaced one by one, killed and paused. Then no order may have two invoices,
-and each order outside that shard must have one.
+and each order outside that shard must have one. A worker that is paused in a transaction must not
+block its successor.
 
 Set PYTHONPATH to python and tests/programs, and ROLLCALL_LIBRARY as for the tests there.
 The exit code is 1 if a check objected or judged nothing.
@@ -38,6 +39,20 @@ CREATE SEQUENCE loads;
 CREATE FUNCTION load() RETURNS trigger LANGUAGE plpgsql AS
     'BEGIN PERFORM nextval(''loads''), pg_sleep(2); RETURN NEW; END';
 CREATE TRIGGER load BEFORE UPDATE OF token ON offsets FOR EACH ROW EXECUTE FUNCTION load();
+"""
+# So that a pause often begins between a checkpoint and its commit.
+SLOW_SAVES = """
+CREATE FUNCTION save() RETURNS trigger LANGUAGE plpgsql AS
+    'BEGIN PERFORM pg_sleep(0.1); RETURN NEW; END';
+CREATE TRIGGER save BEFORE UPDATE OF position ON offsets FOR EACH ROW EXECUTE FUNCTION save();
+"""
+HOLDING_ROWS = """
+SELECT count(*) FROM pg_stat_activity WHERE state = 'idle in transaction'
+    AND backend_xid IS NOT NULL AND state_change < now() - interval '1 s'
+"""
+BLOCKED = """
+SELECT count(*) FROM pg_stat_activity
+WHERE wait_event_type = 'Lock' AND query_start < now() - interval '3 s'
 """
 ORDER = """
 INSERT INTO orders SELECT shard, %(position)s,
@@ -80,12 +95,14 @@ class Trial:
     def __init__(self, rig: Rig, seed: int) -> None:
         start_postgres(rig)
         self._database = rig.enter_context(psycopg.connect(autocommit=True))
-        self._database.execute((EXAMPLES / "invoices.sql").read_text() + SLOW_LOADS)
+        self._database.execute((EXAMPLES / "invoices.sql").read_text() + SLOW_LOADS + SLOW_SAVES)
         self._random = random.Random(seed)
         self._machines = itertools.cycle(rig.cluster(3))
         self._all_workers: list[Program] = []
         self._workers = [self._start_worker() for _ in range(WORKERS)]
-        self._counts = {"replacements": 0, "kills": 0, "pauses": 0}
+        self._counts = {"replacements": 0, "kills": 0, "pauses": 0,
+                        "rows locked by a paused worker": 0}
+        self._blocked = 0
         self._unexpected_ends: list[str] = []
 
     def _start_worker(self) -> Program:
@@ -132,7 +149,10 @@ class Trial:
     def _pause_one(self) -> None:
         worker = self._random.choice(self._workers)
         worker.send_signal(signal.SIGSTOP)
-        time.sleep(PAUSE_SECONDS)
+        time.sleep(2)
+        self._counts["rows locked by a paused worker"] += self._number(HOLDING_ROWS)
+        time.sleep(PAUSE_SECONDS - 2)
+        self._blocked += self._number(BLOCKED)
         worker.send_signal(signal.SIGCONT)
         self._counts["pauses"] += 1
         self._rest()
@@ -168,6 +188,7 @@ class Trial:
             "loads": self._number("SELECT last_value - 1 + is_called::int FROM loads"),
             "failures of the poison shard": said.count("ValueError: could not convert")}
         must_not_happen = {"doubled": self._number(DOUBLED), "missing": self._number(MISSING),
+                           "successors blocked by a paused worker": self._blocked,
                            "unexpected ends of workers": len(self._unexpected_ends)}
         for name, count in (must_happen | must_not_happen).items():
             print(f"{count:8} {name}")

@@ -42,7 +42,7 @@ class Connection:
 
 
 @contextlib.contextmanager
-def connect(autocommit: bool) -> Iterator[Connection]:
+def connect(autocommit: bool, **_: str) -> Iterator[Connection]:
     assert autocommit
     database = sqlite3.connect(os.environ["PGDATABASE"], timeout=60, isolation_level=None)
     with contextlib.closing(database):
