@@ -130,7 +130,8 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
 /// condemned worker, which keeps its shards for the rest of its lease. The read tells which.
 void Election::on_refused(Action action, Instant now) {
   if (action == Action::renew && lapse_.empty()) is_refused_ = true;
-  if (action == Action::renew) report(loss_error(now));
+  // If the stream has shown the loss first, its reason is reported already.
+  if (action == Action::renew && incarnation_ != 0) report(loss_error(now));
   if (action == Action::release || position_.shards.empty()) {
     token_ = 0;
     position_ = {};

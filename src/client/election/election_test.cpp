@@ -606,6 +606,19 @@ TEST_F(ElectionTest, TellsAPauseFromARemoval) {
       "a could not renew its lease in jobs in time: this process was paused for at least 12s");
 }
 
+TEST_F(ElectionTest, KeepsAPauseAsTheReasonWhenTheRefusalOfItsRenewalArrivesLast) {
+  enter(leading());
+  send(renew);
+  now_ += 12s;
+
+  election_.on_position({.view = 6}, now_);
+  receive(renew, failure(unknown_member));
+
+  EXPECT_EQ(
+      election_.error().value_or(Error()).message,
+      "a could not renew its lease in jobs in time: this process was paused for at least 12s");
+}
+
 TEST_F(ElectionTest, ReportsALapseOnceEvenIfItsLeaseComesBack) {
   enter(leading());
   send(renew);
