@@ -146,7 +146,7 @@ class Candidacy:
         why = error or f"{holder or 'another candidate'} {holds}"
         is_held = words.holds and (not error or isinstance(error, NameInUse))
         timeout = (Held if is_held else Timeout)(f"{words.timeout} {self.group} in time: {why}")
-        timeout.holder, timeout.__cause__ = holder, error
+        timeout.group, timeout.holder, timeout.__cause__ = self.group, holder, error
         if not is_held:  # a program that catches Timeout may take it for Held, and skip its work
             log.warning("%s", timeout)
         return timeout

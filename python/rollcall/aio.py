@@ -320,7 +320,7 @@ class Lock(lock.BaseLock[Lease]):
     async def release(self) -> None:
         """Hands the lock to the next in line. Raises LeadershipLost if it was lost before."""
         taken = self._acquisitions.release()
-        if await taken._release(None):
+        if await taken._release(None) and not self._is_caller_stopping():
             raise taken._loss()
 
     async def __aenter__(self) -> Lease:

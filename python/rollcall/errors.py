@@ -42,6 +42,8 @@ class Timeout(Error, TimeoutError):
 
     #: From lead() and lock(): the id of the holder, if it is known.
     holder = ""
+    #: From lead() and lock(): the name that they were given.
+    group = ""
 
 
 class Held(Timeout):

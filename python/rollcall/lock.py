@@ -67,6 +67,11 @@ class BaseLock(Generic[L]):
             log.warning("%s", message)
         return message
 
+    @staticmethod
+    def _is_caller_stopping() -> bool:
+        """Whether a SystemExit, a KeyboardInterrupt or a cancellation is on its way out."""
+        return not isinstance(sys.exc_info()[1], Exception | None)
+
     def _plan_for(self, blocking: bool, timeout: Duration | None) -> Plan:
         if not isinstance(blocking, bool):
             raise TypeError("blocking: allowed: bool; give a timeout as timeout=")
@@ -105,10 +110,11 @@ class Lock(BaseLock[Lease]):
         """Ends the caller's acquire(), or else the oldest of another thread.
 
         Raises LeadershipLost if the lock was lost before. A caller that has lost the lock cannot
-        release it for its successor.
+        release it for its successor. In a `finally`, the loss does not replace a SystemExit or a
+        KeyboardInterrupt.
         """
         lease = self._acquisitions.release()
-        if lease._release():
+        if lease._release() and not self._is_caller_stopping():
             raise lease._loss()
 
     def __enter__(self) -> Lease:

@@ -211,6 +211,38 @@ class LocksTest(unittest.TestCase):
             lease.wait_lost(PATIENCE)
             raise KeyError
 
+    def test_a_release_after_a_loss_does_not_cancel_a_shutdown(self):
+        lock = self.client.lock(self.name)
+        for raised, expected in [(SystemExit, SystemExit), (KeyboardInterrupt, KeyboardInterrupt),
+                                 (KeyError, rollcall.LeadershipLost)]:
+            with self.subTest(raised), self.assertRaises(expected):
+                lock.acquire()
+                try:
+                    self.remove(lock.lease.id)
+                    lock.lease.wait_lost(PATIENCE)
+                    raise raised
+                finally:
+                    lock.release()
+
+    def test_a_release_after_a_loss_does_not_hide_the_cancellation_of_a_task(self):
+        async def work():
+            async with rollcall.aio.Client(self.machine.http, token=self.machine.token) as client:
+                lock = client.lock(self.name)
+                await lock.acquire()
+                try:
+                    self.remove(lock.lease.id)
+                    eventually(lambda: not lock.held)
+                    raise asyncio.CancelledError
+                finally:
+                    await lock.release()
+        with self.assertRaises(asyncio.CancelledError):
+            asyncio.run(work())
+
+    def test_held_names_its_lock(self):
+        with self.client.lock(self.name), self.assertRaises(rollcall.Held) as raised:
+            self.client.lock(self.name).acquire(timeout=0)
+        self.assertEqual(raised.exception.group, self.name)
+
     def test_only_holders_that_check_keep_a_lease_with_a_progress_timeout(self):
         options = {"ttl": 2, "progress_timeout": 1}
         with (self.client.lock(f"{self.name}/busy", **options) as busy,
