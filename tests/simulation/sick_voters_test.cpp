@@ -121,6 +121,21 @@ TEST_P(SickVoter, ThatCannotApplyIsNamedAndReplacedAndNotPromotedUntilItIsRepair
   }
 }
 
+TEST_P(SickVoter, OfAnOldReleaseStartsAndRenewsNoLeaseThatWouldBlockOthers) {
+  SickVoters script(GetParam());
+  const std::size_t old = (script.leader() + 1) % 3;
+  script.world.restart(old, Defect::old_release);
+  script.world.run_for(5s);
+  registry::MemberSpec spec;
+  spec.id = "blind";
+  spec.ttl = 60s;
+
+  script.world.log(old)->join({.group = "backup", .member = spec}, 1s, [](const auto&) {});
+
+  EXPECT_FALSE(script.renews(old, 2s));
+  EXPECT_EQ(script.world.log(script.leader())->registry().find("backup"), nullptr);
+}
+
 TEST(OldMember, ThatIsDeadBlocksNewFeaturesUntilItIsForcedOut) {
   LogScript script;
   script.start({.begins_alone = true});

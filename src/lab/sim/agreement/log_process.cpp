@@ -212,7 +212,7 @@ void LogProcess::on_frame(const std::string& from, consensus::Frame frame) {
 }
 
 void LogProcess::take_frame(const std::string& from, consensus::Frame frame) {
-  if (const auto refusal = member::refusal_of(frame)) return send(from, *refusal);
+  if (const auto refusal = front_.refusal_of(from, frame)) return send(from, *refusal);
   if (member::is_for_agreement(frame)) {
     to_agreement([&](auto now, auto& effects) { agreement_.on_frame(from, frame, now, effects); });
   } else {
@@ -281,7 +281,7 @@ void LogProcess::submit(registry::Action action, Duration timeout,
                         Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
       [this, action = std::move(action)](auto token, auto&&... rest) {
-        front_.submit(token, action, rest...);
+        submit_to_front(token, action, rest...);
       });
 }
 
@@ -293,13 +293,21 @@ void LogProcess::remove(consensus::Removal removal, Duration timeout,
       });
 }
 
+void LogProcess::submit_to_front(consensus::RequestToken token, registry::Action action,
+                                 Instant until, Instant now, consensus::AgreementEffects& effects) {
+  if (setup_.defect == Defect::old_release) {
+    return agreement_.submit(token, std::move(action), until, now, effects);
+  }
+  front_.submit(token, std::move(action), until, now, effects);
+}
+
 void LogProcess::join_as(std::string token_name, registry::Join join, Duration timeout,
                          Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
       [this, name = std::move(token_name), join = std::move(join)](auto token, auto&&... rest) {
         registry::Join whole = join;
         agreement_.set_origin(whole, name, local());
-        front_.submit(token, std::move(whole), rest...);
+        submit_to_front(token, std::move(whole), rest...);
       });
 }
 
@@ -342,6 +350,9 @@ void LogProcess::heartbeat(registry::MemberName member, Duration timeout,
   ask(heartbeats_, timeout, std::move(answer),
       [this, member = std::move(member)](auto token, auto&&... rest) {
         replica_.attend(consensus::topic_of(member.group), local());
+        if (setup_.defect == Defect::old_release) {
+          return agreement_.heartbeat(token, member, rest...);
+        }
         front_.renew(token, member, rest...);
       });
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/member/log/log_rules.hpp"
 #include "protocol/member/mutants.hpp"
 
 namespace rollcall::member {
@@ -68,6 +69,23 @@ std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus
   if (is_log_current_) current_at_ = now - of_log.stale_for;
   stale_guard_.on_status(status(of_log, now).stale_for, now);
   return voter_counts_.on_status(of_log, now, effects);
+}
+
+std::optional<consensus::Frame> AgreementFront::refusal_of(const std::string& from,
+                                                           const consensus::Frame& frame) const {
+  if (const auto refusal = member::refusal_of(frame)) return *refusal;
+  if (!std::ranges::binary_search(cannot_apply_, from) || peers_.find(from)->applies_version_6) {
+    return std::nullopt;
+  }
+  if (const auto* const proposed = std::get_if<consensus::ProposeFrame>(&frame)) {
+    return consensus::ProposeRefused{.token = proposed->token,
+                                     .why = consensus::LogRefusal::no_leader};
+  }
+  if (const auto* const renew = std::get_if<consensus::Renew>(&frame)) {
+    return consensus::RenewReply{.token = renew->token,
+                                 .outcome = registry::Heartbeat::not_leading};
+  }
+  return std::nullopt;
 }
 
 void AgreementFront::set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until,

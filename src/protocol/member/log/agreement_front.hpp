@@ -47,6 +47,11 @@ class AgreementFront {
   /// voters, the driver asks the engine for that number, and expects a change of the status.
   std::optional<std::uint8_t> on_status(const consensus::LogStatus& of_log, Instant now,
                                         consensus::AgreementEffects& effects);
+  /// The answer to another member's frame that must not be served, if this is one. Releases before
+  /// 0.4 have no StaleGuard. So one that cannot apply the log is refused here, or it would start
+  /// and renew leases whose holders never hear of their turn.
+  [[nodiscard]] std::optional<consensus::Frame> refusal_of(const std::string& from,
+                                                           const consensus::Frame& frame) const;
   /// Its answer is one consensus::ReadAnswered.
   void set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until, Instant now,
                   consensus::AgreementEffects& effects);
