@@ -36,4 +36,8 @@ std::string token_hash(std::string_view token) {
   return text.data();
 }
 
+bool is_same_token(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && sodium_memcmp(a.data(), b.data(), a.size()) == 0;
+}
+
 }  // namespace rollcall::seal

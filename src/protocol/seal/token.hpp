@@ -15,4 +15,7 @@ std::string new_token();
 /// quick hash gives nothing away.
 std::string token_hash(std::string_view token);
 
+/// Takes the same time wherever two tokens of one length differ.
+bool is_same_token(std::string_view a, std::string_view b);
+
 }  // namespace rollcall::seal

@@ -21,14 +21,6 @@ http::Response refusal(const http::Problem& problem) {
   return response;
 }
 
-/// Takes the same time wherever they differ.
-bool is_same_secret(std::string_view a, std::string_view b) {
-  if (a.size() != b.size()) return false;
-  volatile int difference = 0;
-  for (std::size_t i = 0; i < a.size(); ++i) difference = difference | (a[i] ^ b[i]);
-  return difference == 0;
-}
-
 /// A program that rewrites a file in place empties it first.
 bool is_just_emptied(const std::string& path, const FileVersion& version) {
   std::error_code error;
@@ -115,7 +107,7 @@ SharedToken TokenGate::token_of(const http::Request& request, Clock::time_point 
   if (now - looked_ >= look_interval) look(now);
   const std::size_t key = std::hash<std::string_view>()(secret);
   const auto known = verified_.find(key);
-  if (known != verified_.end() && is_same_secret(known->second.secret, secret)) {
+  if (known != verified_.end() && seal::is_same_token(known->second.secret, secret)) {
     return known->second.token;
   }
   SharedToken token = find(seal::token_hash(secret), now);
