@@ -23,6 +23,17 @@ class RaftStoreTest : public testing::Test {
     return loaded ? "opened" : loaded.error().message;
   }
 
+  /// The bytes "first second", in two pieces.
+  static raft::SnapshotMeta save_snapshot(RaftStore& store) {
+    raft::SnapshotMeta meta{.last = {.term = raft::Term{1}, .index = raft::Index{1}},
+                            .membership = {.voters = {raft::VoterId{7}}, .learners = {}},
+                            .size = 12};
+    EXPECT_TRUE(write_one(store, store_of(hard(1), {entry(1, 1, "a")})));
+    EXPECT_TRUE(write_one(store, SaveSnapshotPiece{meta, 0, bytes_from("first ")}));
+    EXPECT_TRUE(write_one(store, SaveSnapshotPiece{meta, 6, bytes_from("second")}));
+    return meta;
+  }
+
   ScratchDirectory scratch_;
 };
 
@@ -231,6 +242,43 @@ TEST_F(RaftStoreTest, SaysWhichEntryDecayed) {
                 "it away with its -wal file: the member "
                 "comes back as a new voter and copies everything from the others. Do this "
                 "only while the other voters have a majority; otherwise recover one of them");
+}
+
+TEST_F(RaftStoreTest, SaysWhereTheSnapshotDecayed) {
+  {
+    auto store = ready_store(path());
+    ASSERT_TRUE(store);
+    save_snapshot(*store);
+  }
+  std::string content = content_of(file());
+  content.at(content.find("second")) = 'S';
+  write_file(file(), content);
+
+  EXPECT_TRUE(refusal().contains("the stored snapshot fails its checksum, from byte 6"))
+      << refusal();
+}
+
+TEST_F(RaftStoreTest, GivesNoShortSnapshotIfAPieceIsLostAfterTheStart) {
+  raft::SnapshotMeta meta;
+  {
+    auto store = ready_store(path());
+    ASSERT_TRUE(store);
+    meta = save_snapshot(*store);
+  }
+  auto store = ready_store(path());
+  ASSERT_TRUE(store);
+  // SQLite's file says how long a page is, and each page how many rows it has.
+  std::string content = content_of(file());
+  const std::size_t page_bytes = static_cast<unsigned char>(content.at(16)) * 256UL;
+  char& rows = content.at(content.find("second") / page_bytes * page_bytes + 4);
+  ASSERT_EQ(rows, 2);
+  rows = 1;
+  write_file(file(), content);
+
+  const auto read = store->read_snapshot(meta.last, 0, meta.size);
+
+  ASSERT_FALSE(read);
+  EXPECT_TRUE(read.error().message.contains("a chunk of the snapshot is missing"));
 }
 
 TEST_F(RaftStoreTest, SaysThatAVoteDecayed) {

@@ -186,6 +186,13 @@ TEST_F(StoreTest, IsOpenToOneAgentAtATime) {
   EXPECT_EQ(refusal(), "opened") << "as soon as the first has gone";
 }
 
+TEST_F(StoreTest, IsNotTakenOverIfItsOwnerCannotBeRead) {
+  ASSERT_TRUE(open());
+  edit("ALTER TABLE fact RENAME COLUMN value TO valve");
+
+  EXPECT_TRUE(refusal({"test", "b"}).contains("no such column: value")) << refusal({"test", "b"});
+}
+
 TEST_F(StoreTest, BelongsToOneMemberOfOneCluster) {
   ASSERT_TRUE(open());
 

@@ -2,8 +2,24 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "embedded/runtime/storage/wal_check.hpp"
 
+#include <cerrno>
+
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include "embedded/runtime/storage/raft_store_test_support.hpp"
 #include "embedded/runtime/test_support.hpp"
+
+namespace {
+thread_local bool does_fsync_fail = false;
+}  // namespace
+
+/// Takes the place of the C library's, for all tests of this program.
+extern "C" int fsync(int fd) {
+  if (!does_fsync_fail) return static_cast<int>(::syscall(SYS_fsync, fd));
+  errno = EIO;
+  return -1;
+}
 
 namespace rollcall::runtime {
 namespace {
@@ -97,6 +113,21 @@ TEST_F(WalCheckTest, DoesNotTrustTheCommitFieldOfATornFrameHeader) {
   insert(50 * page_bytes);
 
   EXPECT_EQ(damage_after_flip(log_without_mark(), after_commit_field - 1), wal::Damage::none);
+}
+
+/// A killed process may have left a commit that is not on the disk yet.
+TEST_F(WalCheckTest, RefusesALogThatItCannotSync) {
+  const auto copy = scratch_.path() / "copy";
+  write_file(copy, content_of(database_.path()));
+  write_file(scratch_.path() / "copy-wal", log());
+
+  does_fsync_fail = true;
+  const auto opened = Database::open(copy);
+  does_fsync_fail = false;
+
+  ASSERT_FALSE(opened);
+  EXPECT_TRUE(opened.error().message.contains("input/output error")) << opened.error().message;
+  EXPECT_TRUE(Database::open(copy));
 }
 
 TEST_F(WalCheckTest, RefusesEveryOpeningUntilTheDatabaseIsMovedAway) {
