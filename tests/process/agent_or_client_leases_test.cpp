@@ -1,8 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <array>
 #include <atomic>
 #include <csignal>
 #include <future>
+#include <latch>
 #include <mutex>
 #include <thread>
 
@@ -88,27 +90,30 @@ TEST_F(WaiterTest, DoesNotCallALockHeldAfterItsAgentHasFallenSilent) {
   EXPECT_FALSE(error.is_held) << error.message;
 }
 
-TYPED_TEST(ProgramLeasesTest, AWarningNamesAShardWhoseFunctionDoesNotStop) {
-  std::atomic<bool> has_begun = false;
-  std::atomic<bool> may_return = false;
-  const ShardWork work = [&](const OwnedShard&) {
-    has_begun = true;
-    may_return.wait(false);
+TYPED_TEST(ProgramLeasesTest, OneWarningNamesTheShardsWhoseFunctionsDoNotStop) {
+  std::atomic<int> begun = 0;
+  std::array<std::latch, 2> may_return{std::latch(1), std::latch(1)};
+  const ShardWork work = [&](const OwnedShard& shard) {
+    ++begun;
+    may_return.at(shard.number()).wait();
   };
   testing::internal::CaptureStderr();
   std::jthread worker([&](const std::stop_token& stop) {
-    const ShardOptions options{.count = 1, .hand_over_time = 1h, .ttl = 2s};
+    const ShardOptions options{.count = 2, .hand_over_time = 1h, .ttl = 2s};
     EXPECT_TRUE(this->cluster().run_shards("billing", work, options, stop));
   });
-  EXPECT_TRUE(eventually([&] { return has_begun.load(); }));
+  EXPECT_TRUE(eventually([&] { return begun == 2; }));
 
   worker.request_stop();
 
-  EXPECT_TRUE(eventually([] { return read_file("/proc/self/fd/2").contains("not returned: 0;"); }));
-  may_return = true;
-  may_return.notify_all();
+  EXPECT_TRUE(eventually([] { return read_file("/proc/self/fd/2").contains("not returned: 0"); }));
+  may_return[0].count_down();
+  EXPECT_TRUE(eventually(
+      [&] { return this->cluster().shard_map("billing").value().shards.at(0).owner.empty(); }));
+  may_return[1].count_down();
   worker.join();
-  testing::internal::GetCapturedStderr();
+  const std::string said = testing::internal::GetCapturedStderr();
+  EXPECT_EQ(said.find("not returned"), said.rfind("not returned")) << said;
 }
 
 TYPED_TEST(ProgramLeasesTest, ACallbackEndsLeasesWithoutWaitingForItself) {
@@ -248,6 +253,19 @@ TYPED_TEST(ProgramLeasesTest, AShardWhoseFunctionThrowsIsTriedAgainAndTheOtherGo
   diary.await("a begins", 2);
   EXPECT_THAT(diary.of(0), ElementsAre("called", "called", "a begins"));
   EXPECT_THAT(diary.of(1), ElementsAre("called", "a begins"));
+}
+
+TYPED_TEST(ProgramLeasesTest, AShardIsTriedAgainWhateverItsFunctionThrows) {
+  struct Foreign {};
+  ShardDiary diary;
+
+  const auto worker = this->start_worker(client_a, 1, [&](const OwnedShard& shard) {
+    if (diary.note("called", shard) == 1) throw Foreign();
+    diary.work("a", shard);
+  });
+
+  diary.await("a begins");
+  EXPECT_THAT(diary.of(0), ElementsAre("called", "called", "a begins"));
 }
 
 TYPED_TEST(ProgramLeasesTest, AFunctionThatReturnsUnaskedReleasesItsShard) {

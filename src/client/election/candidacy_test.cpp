@@ -55,6 +55,21 @@ TEST_F(CandidacyTest, ALeaderJoinsAgainOnlyAfterItsProgramHasSeenTheLoss) {
   EXPECT_TRUE(leads());
 }
 
+TEST_F(CandidacyTest, AWaiterOutstaysItsTimeoutOnlyWhileItsAgentAnswers) {
+  position_.leads = false;
+  candidacy_ = std::make_unique<Candidacy>(
+      CandidateOptions{.group = "nightly-backup", .id = "billing-7f9c4d"}, "", 1, now_ - 10ms);
+  run_for(1s);
+  ASSERT_GT(candidacy_->overtime(5s), 0s);
+
+  const auto due = candidacy_->agenda(now_);
+  ASSERT_TRUE(candidacy_->take_call(due.lane, due.request_at));
+  candidacy_->on_answer(Action::renew, std::unexpected(Error{ErrorCode::no_quorum}),
+                        due.request_at);
+
+  EXPECT_EQ(candidacy_->overtime(5s), 0s);
+}
+
 TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterItsProgramHasTakenEvents) {
   stand({.needs_turn = false, .shards = 64});
   ASSERT_NE(candidacy_->show_token(now_), 0U);

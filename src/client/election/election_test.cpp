@@ -606,6 +606,16 @@ TEST_F(ElectionTest, TellsAPauseFromARemoval) {
       "a could not renew its lease in jobs in time: this process was paused for at least 12s");
 }
 
+TEST_F(ElectionTest, TellsAPauseFromARemovalWithoutAStream) {
+  enter(leading());
+
+  serve(renew, failure(unknown_member), 12s);
+
+  EXPECT_EQ(
+      election_.error().value_or(Error()).message,
+      "a could not renew its lease in jobs in time: this process was paused for at least 12s");
+}
+
 TEST_F(ElectionTest, KeepsAPauseAsTheReasonWhenTheRefusalOfItsRenewalArrivesLast) {
   enter(leading());
   send(renew);

@@ -103,6 +103,17 @@ TEST_F(HoldCallTest, ALongTtlDelaysOnlyTheCallsOfAHolder) {
   EXPECT_EQ(again_after(group, {.shards = 2, .hand_over_time = 30s}), 2500ms);
 }
 
+TEST_F(HoldCallTest, LeavesOnlyIfALeaderReleasesItsPresentGrant) {
+  const auto action_for = [this](HeldShard released) {
+    const Ticket ticket{.incarnation = 7, .view = 9, .token = 8, .ttl = 10s};
+    return action_of(call_with(ticket, {released}).start(nullptr));
+  };
+
+  EXPECT_EQ(action_for({.shard = 0, .token = 8}), Action::release);
+  EXPECT_EQ(action_for({.shard = 0, .token = 5}), Action::renew) << "that of an earlier turn";
+  EXPECT_EQ(action_for({.shard = 3, .token = 8}), Action::renew);
+}
+
 TEST_F(HoldCallTest, KeepsTheLeaseAndAsksAgainSoonIfAReleaseFails) {
   join(10s, {.shards = 2, .hand_over_time = 30s});
   HoldCall call = call_with({1, 1, 0, 10s}, {{1, 1}, {0, 99}, {4000, 1}});

@@ -179,6 +179,16 @@ TEST_F(LeasesTest, EvictsThoughTheFirstProposalWasLost) {
   EXPECT_FALSE(holds());
 }
 
+TEST_F(LeasesTest, EvictsSoonThoughTheFirstProposalWasRefused) {
+  world.run(1880ms);
+  world.refuse_next = {LogRefusal::overloaded};
+
+  world.run(200ms);
+
+  EXPECT_TRUE(world.refuse_next.empty());
+  EXPECT_FALSE(holds());
+}
+
 TEST_F(LeasesTest, LeavesAloneWhoJoinsWhileItsEvictionIsUnderWay) {
   world.run(1800ms);
   world.is_deaf = true;

@@ -187,6 +187,11 @@ class AgreementWorld {
       it.submit(token, registry::Leave{group, id, {}}, now + within, now, out);
     });
   }
+  RequestToken submit(const std::string& at, registry::Action action) {
+    return ask(at, [&](Agreement& it, RequestToken token, AgreementEffects& out) {
+      it.submit(token, std::move(action), now + 5s, now, out);
+    });
+  }
   RequestToken remove(const std::string& at, const std::string& group, const std::string& id) {
     return ask(at, [&](Agreement& it, RequestToken token, AgreementEffects& out) {
       it.submit_removal(token, {{group, id}}, now + 5s, now, out);
