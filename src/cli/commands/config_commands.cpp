@@ -182,8 +182,9 @@ terminal::Outcome<terminal::ExitCode> run_convert(const std::string& file) {
   const auto text = documents::read_text(file, hcl_bytes_max);
   if (!text) return terminal::bad_usage("config convert", file + " " + text.error());
   const auto json = agent::parse_hcl(*text);
-  if (!json)
+  if (!json) {
     return terminal::bad_usage("config convert", file + " is not valid HCL: " + json.error());
+  }
   const std::string converted = escape_unicode_controls(json->dump(2)) + '\n';
   std::cout << converted << std::flush;
   const auto problems = agent::problems_of_service_file("output", converted);

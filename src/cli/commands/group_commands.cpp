@@ -64,8 +64,9 @@ void add_read_flags(CLI::App& command, ReadOptions& options) {
 }
 
 void remark_on_limit(const std::string& what, std::uint64_t shown, std::uint64_t total) {
-  if (shown < total)
+  if (shown < total) {
     terminal::remark(what, fmt::format("the first {} of {} are shown", shown, total));
+  }
 }
 
 void print_groups(const api::Groups& answer, const ReadOptions& options) {

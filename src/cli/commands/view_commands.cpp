@@ -41,8 +41,9 @@ void print_views(const api::Views& answer, const ViewsOptions& options) {
                fmt::to_string(view->index), fmt::to_string(fmt::join(view->members, ", "))});
   }
   std::cout << table.text(terminal::stdout_colours());
-  if (rows < count)
+  if (rows < count) {
     terminal::remark("views", "only the latest views are shown; --since 0 lists them all");
+  }
   tell_staleness(answer.freshness, "views");
 }
 

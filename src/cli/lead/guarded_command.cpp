@@ -114,8 +114,10 @@ void GuardedCommand::on_holder_died() {
   for (; LeaseClock::now() < end; std::this_thread::sleep_for(LeaseTerms::claim_pause)) {
     const auto ended = give_up_place(plan_.agent, plan_.place, incarnation, ReleaseCause::expired);
     if (ended) return;
-    if (ended.error().code != terminal::ExitCode::no_agent && !may_be_granted_later(ended.error()))
+    if (ended.error().code != terminal::ExitCode::no_agent &&
+        !may_be_granted_later(ended.error())) {
       return;
+    }
   }
 }
 

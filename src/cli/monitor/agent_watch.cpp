@@ -176,8 +176,9 @@ terminal::Outcome<void> AgentWatch::ask_members() {
 terminal::Outcome<void> AgentWatch::ask_leader() {
   const auto leader = get(api::get_leader);
   // Refused: nobody leads, or the agent takes no part in agreeing.
-  if (!leader && leader.error().code != terminal::ExitCode::refused)
+  if (!leader && leader.error().code != terminal::ExitCode::refused) {
     return std::unexpected(leader.error());
+  }
   has_leader_ = leader.has_value();
   tell(leader.value_or(ClusterLeader()));
   return {};

@@ -24,8 +24,9 @@ class MonitorDrawingTest : public testing::Test {
   }
   [[nodiscard]] std::string screen(terminal::ScreenSize size) const {
     std::string text;
-    for (const terminal::ScreenLine& line : draw(picture_, choices_, size, noon))
+    for (const terminal::ScreenLine& line : draw(picture_, choices_, size, noon)) {
       text += line.text() + "\n";
+    }
     return text;
   }
 
@@ -90,8 +91,9 @@ TEST_F(MonitorDrawingTest, FillsEveryScreenExactly) {
       for (const std::size_t columns : {1U, 10U, 79U, 200U}) {
         const auto drawn = draw(picture_, choices_, {.columns = columns, .lines = lines}, noon);
         EXPECT_EQ(drawn.size(), lines);
-        for (const terminal::ScreenLine& line : drawn)
+        for (const terminal::ScreenLine& line : drawn) {
           EXPECT_LE(terminal::width(line.text()), columns);
+        }
       }
     }
   }

@@ -67,8 +67,9 @@ std::string short_name(const Picture& picture, std::string_view name, std::size_
   }
   std::vector<std::size_t> places;
   places.reserve(shared_bytes.size());
-  for (const std::size_t bytes : shared_bytes)
+  for (const std::size_t bytes : shared_bytes) {
     places.push_back(terminal::width(name.substr(0, bytes)));
+  }
   return terminal::cut_around(name, columns, places);
 }
 

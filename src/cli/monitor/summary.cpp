@@ -42,8 +42,9 @@ std::vector<Sentence> counts_of(const Picture& picture) {
                                     {"left", " left"},
                                     {"gone", " gone"}}) {
     const std::size_t count = picture.count(state);
-    if (count > 0)
+    if (count > 0) {
       counts.push_back({std::to_string(count) + word, terminal::paint_of_state(state)});
+    }
   }
   return counts;
 }

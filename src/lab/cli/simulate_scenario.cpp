@@ -263,8 +263,9 @@ Report run_all(const Scenario& scenario, const SimulateOptions& options, std::os
 
 terminal::Outcome<terminal::ExitCode> simulate_scenario(const SimulateOptions& options) {
   const auto scenario = lab::read_scenario(options.scenario);
-  if (!scenario)
+  if (!scenario) {
     return std::unexpected(terminal::failure_of(scenario.error(), options.scenario, "simulate"));
+  }
   const std::string too_large = lab::memory_problem(*scenario, lab::available_memory());
   if (!too_large.empty()) {
     return simulate_misuse(options.scenario + ": " + too_large,

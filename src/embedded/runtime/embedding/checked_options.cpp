@@ -222,8 +222,9 @@ std::expected<Address, Error> choose_advertise(const std::optional<Address>& wan
                                                const std::vector<HostPort>& seeds) {
   Address address = wanted.value_or(bound);
   if (address.port == 0) address.port = bound.port;
-  if (!wanted && bound.is_unspecified())
+  if (!wanted && bound.is_unspecified()) {
     address.ip = outward_address(io::family_of(bound), seeds).ip;
+  }
   if (address.is_unspecified()) {
     return std::unexpected(invalid_option(
         "advertise",

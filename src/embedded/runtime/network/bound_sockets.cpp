@@ -113,8 +113,9 @@ std::expected<BoundSockets, Error> bind_sockets(const Address& wanted) {
     if (!udp) return std::unexpected(bind_error(wanted, "udp", udp.error()));
     const Address address = io::local_address(udp->get());
     auto tcp = listen_tcp(address);
-    if (tcp)
+    if (tcp) {
       return BoundSockets{std::move(*udp), std::move(*tcp), address, io::family_of(wanted), {}};
+    }
     const bool may_try_another = wanted.port == 0 && attempt < free_port_tries;
     if (tcp.error() != EADDRINUSE || !may_try_another) {
       return std::unexpected(bind_error(address, "tcp", tcp.error()));

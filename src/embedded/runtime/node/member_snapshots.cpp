@@ -187,8 +187,9 @@ void MemberSnapshots::shift(std::chrono::system_clock::duration step) {
 MemberList MemberSnapshots::list() const {
   auto storage = std::make_shared<MemberList::Storage>();
   storage->reserve(order_.size());
-  for (const gossip::Slot slot : order_)
+  for (const gossip::Slot slot : order_) {
     storage->push_back(entries_[gossip::index_of(slot)].member);
+  }
   return {self_, std::move(storage)};
 }
 
