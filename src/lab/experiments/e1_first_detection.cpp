@@ -48,7 +48,10 @@ struct Times {
 /// moment at which the first probe reaches one can be seen, which it cannot at a dead host.
 class SilentMembers {
  public:
-  explicit SilentMembers(Stage& stage) : stage_(stage), ends_(stage.world()) {
+  explicit SilentMembers(Stage& stage)
+      : stage_(stage),
+        ends_(stage.world()),
+        accused_(stage.world(), MistakeWatch::Lives::all) {
     stage.world().observe_datagrams([this](HostId, HostId to, Bytes datagram) {
       const auto found = silent_.find(to);
       if (found == silent_.end() || found->second.probed || !holds_ping(datagram)) return;
@@ -56,11 +59,21 @@ class SilentMembers {
     });
   }
 
-  void measure(std::size_t count, Times& times) {
+  /// Up to `count` members that nobody has suspected yet. A silent member accuses those whom it
+  /// probes, and spreads that once it is heard again. Such a rumour would be timed in place of the
+  /// first suspicion, or would hold it back.
+  [[nodiscard]] std::vector<HostId> draw(std::size_t count) {
+    std::vector<HostId> hosts = stage_.draw_hosts(stage_.world().running_hosts().size());
+    std::erase_if(hosts, [&](HostId host) { return accused_.was_suspected(stage_.life(host)); });
+    hosts.resize(std::min(count, hosts.size()));
+    return hosts;
+  }
+
+  void measure(const std::vector<HostId>& hosts, Times& times) {
     sim::World& world = stage_.world();
     const Instant begins = world.now();
     std::vector<std::pair<Instant, HostId>> schedule;
-    for (const HostId host : stage_.draw_hosts(count)) {
+    for (const HostId host : hosts) {
       schedule.emplace_back(begins + stage_.prng().between(Duration::zero(), period), host);
     }
     std::ranges::sort(schedule);
@@ -104,6 +117,7 @@ class SilentMembers {
 
   Stage& stage_;
   EndWatch ends_;
+  MistakeWatch accused_;
   std::map<HostId, Silence> silent_;
 };
 
@@ -118,9 +132,9 @@ Times measure(const gossip::Config& config, std::size_t members, std::size_t sam
     SilentMembers silent(stage);
     stage.rest(3 * period);
     for (std::size_t here = 0; here < in_one_world && done < samples; here += at_once) {
-      const std::size_t count = std::min(at_once, samples - done);
-      silent.measure(count, times);
-      done += count;
+      const std::vector<HostId> hosts = silent.draw(std::min(at_once, samples - done));
+      silent.measure(hosts, times);
+      done += hosts.size();
       stage.rest(2 * period);
     }
   }
@@ -191,6 +205,7 @@ std::size_t samples_at(std::size_t members, std::size_t repetitions) {
 constexpr std::array notes = {
     "A member falls silent instead of dying: it goes on to hear, so that the arrival of the "
     "first probe can be seen. Nothing that it says gets out.",
+    "Every ping counts as a probe, also the few that a member sends to test its own network.",
     "Up to one member in a hundred is silent at one time; each is a sample of its own."};
 
 void run(Study& study) {

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <ostream>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -97,6 +98,21 @@ TEST(RollcallInExperimentsTest, KeepsItsBoundsEvenWhenTiny) {
   for (const Row& row : run_tiny({"e5", {16}, 8}).rows) {
     if (row.configuration != "rollcall" || !row.anchor) continue;
     EXPECT_TRUE(row.is_within().value_or(false)) << row.metric << " " << row.value;
+  }
+}
+
+TEST(FirstDetectionTest, SwimSuspectsNoSoonerThanOnePeriodAfterItsFirstProbe) {
+  const Findings findings = run_tiny({"e1", {32}, 300}, 1);
+  const auto mean_of = [&](std::string_view configuration, std::string_view metric) {
+    const auto row = std::ranges::find_if(findings.rows, [&](const Row& one) {
+      return one.configuration == configuration && one.metric == metric;
+    });
+    return row == findings.rows.end() ? 0.0 : row->value;
+  };
+
+  for (const char* swim : {"swim, random targets", "swim, round robin"}) {
+    const double probed = mean_of(swim, "first probe, mean");
+    EXPECT_GE(mean_of(swim, "first suspicion, mean"), probed + 0.999) << swim;
   }
 }
 

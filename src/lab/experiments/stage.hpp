@@ -113,6 +113,10 @@ class MistakeWatch {
 
   [[nodiscard]] std::size_t failures() const { return failed_.size(); }
   [[nodiscard]] std::size_t suspicions() const { return suspected_.size(); }
+  [[nodiscard]] bool was_suspected(const LifeId& life) const {
+    const auto first = suspected_.lower_bound({life, 0});
+    return first != suspected_.end() && first->first == life;
+  }
 
  private:
   std::set<LifeId> failed_;
