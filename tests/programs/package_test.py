@@ -335,9 +335,12 @@ class Interface(unittest.TestCase):
     def test_the_library_exports_the_header_and_nothing_else(self):
         symbols = subprocess.check_output(
             ["nm", "-Dj", "--defined-only", BUILD / "librollcall.so.1"], text=True).split()
-        self.assertEqual({one.split("@@")[0] for one in symbols} - {"ROLLCALL_1", "ROLLCALL_2"},
+        # GNU ld also lists the name of each version as a symbol.
+        symbols = [one for one in symbols if not re.fullmatch(r"ROLLCALL_\d+", one)]
+        self.assertEqual({one.split("@@")[0] for one in symbols},
                          {f"rollcall_{name}" for name in self.functions})
-        self.assertEqual(sum(one.endswith("@@ROLLCALL_1") for one in symbols), 41)  # as released
+        for version, released in {"ROLLCALL_1": 41, "ROLLCALL_2": 37, "ROLLCALL_3": 4}.items():
+            self.assertEqual(sum(one.endswith(f"@@{version}") for one in symbols), released, version)
 
     def test_python_has_the_types_of_the_header(self):
         def ctype(text):
