@@ -180,6 +180,29 @@ TEST_F(EtcdLogLibraryTest, ALeaderThatReachesOnlyEtcdIsDeposed) {
   EXPECT_TRUE(commit(await_leader(), "after"));
 }
 
+/// The monitors wait for 3 s more. Together with the three pulses until the leader is stale, that
+/// would be longer than a healthy holder can go without a renewal.
+TEST_F(EtcdLogLibraryTest, ALeaderWithoutEtcdIgnoresPingsLongBeforeItIsStale) {
+  lease_ttl = 60s;
+  EtcdConfig slow = config();
+  slow.pulse = 2s;
+  EtcdMember& first = add("a"_host, slow);
+  const auto answers_a_ping = [&] {
+    const std::size_t before = first.frames_sent;
+    first.engine->on_frame("b"_host,
+                           consensus::ProposeFrame{.log = {.high = 0, .low = 1},
+                                                   .token = consensus::ProposalToken{UINT64_MAX},
+                                                   .command = ByteVector(1)});
+    return first.frames_sent > before;
+  };
+  ASSERT_TRUE(until([&] { return first.leads && answers_a_ping(); }));
+
+  for (std::size_t server = 0; server < etcd.size(); ++server) etcd.signal(server, SIGSTOP);
+
+  ASSERT_TRUE(until([&] { return !answers_a_ping(); }));
+  EXPECT_EQ(first.engine->status().stale_for, Duration::zero());
+}
+
 TEST_F(EtcdLogLibraryTest, LosesNothingWhenAllServersStopAndStart) {
   start_three();
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(commit(await_leader(), "m" + std::to_string(i)));

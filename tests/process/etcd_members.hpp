@@ -62,6 +62,7 @@ class EtcdMember final : public LogHost {
   std::vector<consensus::LogRefusal> refusals;
   std::vector<std::string> warnings;
   registry::Registry registry{test_cluster};
+  std::size_t frames_sent = 0;
   bool leads = false;
   bool can_apply = true;
   /// Its frames to other members are lost.

@@ -203,7 +203,7 @@ void EtcdLog::on_frame(const std::string& from, consensus::Frame frame) {
 
 void EtcdLog::on_frame(const std::string& from, consensus::ProposeFrame& frame) {
   // Without etcd this member can serve nobody, and the others should not wait for it.
-  if (frame.token == ping_token && reads_.stale_for() > Duration::zero()) return;
+  if (frame.token == ping_token && !reads_.is_in_touch()) return;
   const bool is_for_us = term_ != 0 && frame.log == follower_.log();
   const bool is_long = frame.command.size() > registry::command_bytes_max;
   Proposal proposal{

@@ -97,6 +97,7 @@ void Reads::on_answer(const Question& question, const std::expected<TxnResult, F
     fail(question.tokens);
     return fail(std::exchange(next_, {}));
   }
+  answered_at_ = now;
   const std::vector<KeyValue>& leader = answer->results[0].found;
   const std::vector<KeyValue>& last = answer->results[1].found;
   const std::vector<KeyValue>& manifest = answer->results[2].found;
@@ -161,6 +162,10 @@ Duration Reads::stale_for() const {
   if (!fresh_at_) return Duration::max();
   const Duration since = Clock::now() - *fresh_at_;
   return since <= pulse_ * pulses_missed_max ? Duration{} : since;
+}
+
+bool Reads::is_in_touch() const {
+  return Clock::now() - answered_at_ <= pulse_ * 3 / 2 && stale_for() == Duration::zero();
 }
 
 }  // namespace rollcall::runtime::etcd

@@ -64,6 +64,8 @@ class Reads {
   void on_applied(std::uint64_t applied);
   /// Zero: up to date as far as can be known; Duration::max(): it never was.
   [[nodiscard]] Duration stale_for() const;
+  /// Whether etcd's majority has answered within a pulse and a half, and this member is up to date.
+  [[nodiscard]] bool is_in_touch() const;
 
  private:
   using Time = std::chrono::steady_clock::time_point;
@@ -100,6 +102,7 @@ class Reads {
   /// The longest time that a recent question took, and when it ended.
   Duration slowest_{};
   Time slowest_at_;
+  Time answered_at_;
   std::deque<Pending> pending_;
   std::size_t tokens_ = 0;
   std::uint64_t applied_ = 0;
