@@ -340,7 +340,8 @@ class Interface(unittest.TestCase):
         self.assertEqual({one.split("@@")[0] for one in symbols},
                          {f"rollcall_{name}" for name in self.functions})
         for version, released in {"ROLLCALL_1": 41, "ROLLCALL_2": 37, "ROLLCALL_3": 4}.items():
-            self.assertEqual(sum(one.endswith(f"@@{version}") for one in symbols), released, version)
+            count = sum(one.endswith(f"@@{version}") for one in symbols)
+            self.assertEqual(count, released, version)
 
     def test_python_has_the_types_of_the_header(self):
         def ctype(text):

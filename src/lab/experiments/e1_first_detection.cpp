@@ -73,6 +73,7 @@ class SilentMembers {
     sim::World& world = stage_.world();
     const Instant begins = world.now();
     std::vector<std::pair<Instant, HostId>> schedule;
+    schedule.reserve(hosts.size());
     for (const HostId host : hosts) {
       schedule.emplace_back(begins + stage_.prng().between(Duration::zero(), period), host);
     }

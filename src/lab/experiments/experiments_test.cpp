@@ -21,6 +21,7 @@ struct Tiny {
   std::size_t repetitions;
 };
 
+// NOLINTNEXTLINE(readability-identifier-naming): GoogleTest looks for this name
 void PrintTo(const Tiny& tiny, std::ostream* out) {
   *out << tiny.id;
 }
