@@ -8,6 +8,7 @@
 
 #include "base/sample_names_test.hpp"
 #include "process/etcd_members.hpp"
+#include "protocol/member/log/log_rules.hpp"
 
 namespace rollcall::runtime::etcd {
 namespace {
@@ -187,15 +188,17 @@ TEST_F(EtcdLogLibraryTest, ALeaderWithoutEtcdIgnoresPingsLongBeforeItIsStale) {
   EtcdConfig slow = config();
   slow.pulse = 2s;
   EtcdMember& first = add("a"_host, slow);
+  ASSERT_TRUE(until([&] { return first.leads; }));
+  const EtcdMember& monitor = add("b"_host);
+  ASSERT_TRUE(until([&] { return monitor.last_sent.has_value(); }));
+  const consensus::Frame ping = monitor.last_sent.value_or(consensus::Frame{});
+  ASSERT_FALSE(member::refusal_of(ping)) << "an agent would answer it without asking its engine";
   const auto answers_a_ping = [&] {
-    const std::size_t before = first.frames_sent;
-    first.engine->on_frame("b"_host,
-                           consensus::ProposeFrame{.log = {.high = 0, .low = 1},
-                                                   .token = consensus::ProposalToken{UINT64_MAX},
-                                                   .command = ByteVector(1)});
-    return first.frames_sent > before;
+    first.last_sent.reset();
+    first.engine->on_frame("b"_host, ping);
+    return first.last_sent.has_value();
   };
-  ASSERT_TRUE(until([&] { return first.leads && answers_a_ping(); }));
+  ASSERT_TRUE(until(answers_a_ping));
 
   for (std::size_t server = 0; server < etcd.size(); ++server) etcd.signal(server, SIGSTOP);
 

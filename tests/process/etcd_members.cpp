@@ -37,7 +37,7 @@ void EtcdMember::on_log(consensus::LogEvent event) {
 }
 
 void EtcdMember::send(const std::string& to, consensus::Frame frame) {
-  ++frames_sent;
+  last_sent = frame;
   if (is_mute) return;
   boost::asio::post(members_.io, [this, to, frame = std::move(frame)] {
     const auto found = members_.members.find(to);

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -62,7 +63,7 @@ class EtcdMember final : public LogHost {
   std::vector<consensus::LogRefusal> refusals;
   std::vector<std::string> warnings;
   registry::Registry registry{test_cluster};
-  std::size_t frames_sent = 0;
+  std::optional<consensus::Frame> last_sent;
   bool leads = false;
   bool can_apply = true;
   /// Its frames to other members are lost.

@@ -10,6 +10,7 @@
 
 #include "base/prng.hpp"
 #include "embedded/runtime/etcd/etcd_log.hpp"
+#include "protocol/registry/commands.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/registry.hpp"
 
@@ -33,8 +34,12 @@ constexpr std::uint64_t log_stream = 2;
 /// A ping is a proposal for a log that does not exist, which members of every version refuse.
 constexpr consensus::ProposalToken ping_token{UINT64_MAX};
 
+/// Its command is valid, because an agent refuses any other without asking its engine.
 consensus::ProposeFrame ping_frame() {
-  return {.log = {.high = 0, .low = 1}, .token = ping_token, .command = ByteVector(1)};
+  const registry::Leave leave{.group = "ping", .id = "ping", .life = {}};
+  return {.log = {.high = 0, .low = 1},
+          .token = ping_token,
+          .command = registry::encode(registry::Command{.request = {}, .action = leave})};
 }
 
 bool is_gone(const consensus::Peer& peer) {
@@ -203,7 +208,10 @@ void EtcdLog::on_frame(const std::string& from, consensus::Frame frame) {
 
 void EtcdLog::on_frame(const std::string& from, consensus::ProposeFrame& frame) {
   // Without etcd this member can serve nobody, and the others should not wait for it.
-  if (frame.token == ping_token && !reads_.is_in_touch()) return;
+  // All leases depend on the writer, so it falls silent sooner.
+  const bool is_serving =
+      reads_.stale_for() == Duration::zero() && (term_ == 0 || reads_.is_in_touch());
+  if (frame.token == ping_token && !is_serving) return;
   const bool is_for_us = term_ != 0 && frame.log == follower_.log();
   const bool is_long = frame.command.size() > registry::command_bytes_max;
   Proposal proposal{

@@ -165,7 +165,7 @@ Duration Reads::stale_for() const {
 }
 
 bool Reads::is_in_touch() const {
-  return Clock::now() - answered_at_ <= pulse_ * 3 / 2 && stale_for() == Duration::zero();
+  return Clock::now() - answered_at_ <= pulse_ * 3 / 2;
 }
 
 }  // namespace rollcall::runtime::etcd

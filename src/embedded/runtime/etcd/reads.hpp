@@ -64,7 +64,7 @@ class Reads {
   void on_applied(std::uint64_t applied);
   /// Zero: up to date as far as can be known; Duration::max(): it never was.
   [[nodiscard]] Duration stale_for() const;
-  /// Whether etcd's majority has answered within a pulse and a half, and this member is up to date.
+  /// Whether etcd's majority has answered within a pulse and a half.
   [[nodiscard]] bool is_in_touch() const;
 
  private:
