@@ -290,10 +290,11 @@ class Breaches(unittest.TestCase):
 
     def test_each_breach_is_caught_for_the_right_reason(self):
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        breaches = sorted(BREACHES, key=lambda breach: CASES[breach[0]].is_large)
         runs = [(case, Options((plant(edits, directory / str(number)),), AGENT, faults=30, seed=1))
-                for number, (case, _, edits) in enumerate(BREACHES)]
+                for number, (case, _, edits) in enumerate(breaches)]
 
-        for (case, reason, _), result in zip(BREACHES, run.run_cases(runs, JOBS)):
+        for (case, reason, _), result in zip(breaches, run.run_cases(runs, JOBS)):
             with self.subTest(case=case, reason=reason):
                 if result.remarks == ["this machine allows no pid namespaces"]:
                     self.skipTest(result.remarks[0])

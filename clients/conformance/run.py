@@ -8,6 +8,7 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import fnmatch
+import itertools
 import multiprocessing
 import os
 import shlex
@@ -17,7 +18,7 @@ import subprocess
 import sys
 import time
 import traceback
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Iterator, Sequence
 
 import cases  # noqa: F401 (it registers them)
 from expectations import NotRun
@@ -72,8 +73,18 @@ def run_case(name: str, options: Options) -> Result:
     return dataclasses.replace(result, seconds=time.monotonic() - began)
 
 
+def _is_large(run: tuple[str, Options]) -> bool:
+    return CASES[run[0]].is_large
+
+
 def run_cases(runs: Sequence[tuple[str, Options]], jobs: int) -> Generator[Result, None, None]:
-    """Cases run in processes of their own, so that a large one delays no other's clock."""
+    """Gives each large case a core, because it would miss its timeouts on a share of one."""
+    for is_large, group in itertools.groupby(runs, _is_large):
+        yield from _run_together(list(group), min(jobs, os.cpu_count() or 1) if is_large else jobs)
+
+
+def _run_together(runs: Sequence[tuple[str, Options]], jobs: int) -> Iterator[Result]:
+    """Cases run in processes of their own, so that a busy one delays no other's clock."""
     fork = multiprocessing.get_context("fork")
     with concurrent.futures.ProcessPoolExecutor(jobs, fork) as pool:
         results = [pool.submit(run_case, *one) for one in runs]
@@ -139,8 +150,9 @@ def _parser() -> argparse.ArgumentParser:
 
 def _plan(chosen: list[Case], options: Options) -> list[tuple[str, Options]]:
     alone = [dataclasses.replace(options, drivers=(driver,)) for driver in options.drivers]
-    return [(case.name, one) for one in alone for case in chosen if not case.is_shared] + [
-        (case.name, options) for case in chosen if case.is_shared]
+    runs = [(case.name, one) for one in alone for case in chosen if not case.is_shared]
+    runs += [(case.name, options) for case in chosen if case.is_shared]
+    return sorted(runs, key=_is_large)
 
 
 def main() -> int:

@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """What the author of a client is told when the command or the driver is wrong."""
+import itertools
 import os
 import pathlib
 import shlex
@@ -64,6 +65,19 @@ class Run(unittest.TestCase):
             self.assertEqual(list(directory.iterdir()), [pids])
             for pid in pids.read_text().split():
                 self.assertRaises(ProcessLookupError, os.kill, int(pid), 0)
+
+    def test_a_large_case_has_a_core_of_its_own(self):
+        log = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "log"
+        driver = shell(f"echo begin >>{log}; sleep 0.5; echo end >>{log}")
+        cores = os.cpu_count()
+        self.expect([*[driver] * (cores + 1), "--jobs", str(2 * cores + 2),
+                     "--only", "limits/all-of-4096-*", "--only", CASE], 1, "has exited")
+
+        steps = [1 if word == "begin" else -1 for word in log.read_text().split()]
+        running = list(itertools.accumulate(steps))
+        small_cases = 2 * (cores + 1)
+        self.assertEqual(running[small_cases - 1], 0)
+        self.assertLessEqual(max(running[small_cases:]), cores)
 
     def test_a_run_in_which_nothing_ran_does_not_pass(self):
         self.expect([shell("echo ready; sleep 60"), "--only", CASE], 1,

@@ -29,7 +29,7 @@ async def the_largest_token_stays_exact(stage: Stage) -> None:
     await until(lambda: not hold.grants, "the shard is released with its token")
 
 
-@scripted()
+@scripted(is_large=True)
 async def all_of_4096_shards_are_released_at_once(stage: Stage) -> None:
     agents = await ScriptedAgents.start(stage)
     agents.again_ms = 500

@@ -300,7 +300,7 @@ async def work_resumes_after_a_recovery_with_a_larger_token(stage: Stage) -> Non
                 "all work starts again, with a token above 2^32")
 
 
-@real("batches")
+@real("batches", is_large=True)
 async def five_thousand_locks_need_four_connections(stage: Stage) -> None:
     cluster = await Cluster.start(stage)
     link = await cluster.link(cluster.agents[0])
