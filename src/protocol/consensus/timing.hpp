@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 
 #include "base/time.hpp"
 
@@ -162,6 +163,9 @@ struct Timing {
   static constexpr Duration renewal_gathering = Millis(5);
   /// While many members renew, a renewal waits at most this long for others.
   static constexpr Duration renewal_delay_max = Millis(50);
+  /// Reads that gather behind an open one wait at most this long for it, unless so many are open.
+  static constexpr Duration read_overlap_after = Millis(250);
+  static constexpr std::size_t reads_overlapping_max = 8;
   /// A new leader first notes the leases that nobody has renewed after this time in office.
   static constexpr Duration lease_note_interval = Seconds(1);
 

@@ -5,6 +5,9 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
+#include <variant>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -51,9 +54,13 @@ class EtcdCatchingUpTest : public testing::Test, private FollowerHost, private R
 
   boost::asio::io_context io_;
   FakeStore store_;
+  bool withholds_next_ = false;
   FakeEtcd server_{io_, [this](const FakeEtcd::Request& request) {
-                     return request.path == "/v3/kv/txn" ? store_.txn(request.body)
-                                                         : FakeEtcd::Answer{.status = 503};
+                     if (request.path != "/v3/kv/txn") return FakeEtcd::Answer{.status = 503};
+                     if (std::exchange(withholds_next_, false)) {
+                       return FakeEtcd::Answer{.is_withheld = true};
+                     }
+                     return store_.txn(request.body);
                    }};
   Keys keys_{"test"};
   EtcdConfig config_{.servers = {server_.address()}, .snapshot_entries = 10};
@@ -61,6 +68,7 @@ class EtcdCatchingUpTest : public testing::Test, private FollowerHost, private R
   Follower follower_{io_, client_, keys_, *this, consensus::LogId{1, 1}};
   Reads reads_{io_, client_, keys_, io::test_deadline, *this};
   std::optional<std::uint64_t> end_seen_;
+  std::vector<consensus::LogEvent> answers_;
 
  private:
   void give_up(consensus::LogEvent) override {}
@@ -72,7 +80,7 @@ class EtcdCatchingUpTest : public testing::Test, private FollowerHost, private R
   [[nodiscard]] Followed followed() const override {
     return {.begun_at = follower_.begun_at(), .last_entry = follower_.last_entry()};
   }
-  void on_read(consensus::LogEvent) override {}
+  void on_read(consensus::LogEvent event) override { answers_.push_back(std::move(event)); }
   void on_behind() override {}
 };
 
@@ -92,6 +100,22 @@ TEST_F(EtcdCatchingUpTest, AsksWhereTheLogEndsWithoutHavingItRead) {
   ASSERT_TRUE(run_until(io_, [&] { return end_seen_.has_value(); }));
   EXPECT_EQ(entries_there, end_seen_);
   EXPECT_LT(store_.keys_read, 10U);
+}
+
+TEST_F(EtcdCatchingUpTest, ASlowQuestionDoesNotHoldBackTheNextRead) {
+  ASSERT_TRUE(follow());
+  follower_.stop();
+  reads_.on_applied(entries_there);
+  withholds_next_ = true;
+  reads_.read(consensus::ReadToken{1});
+  ASSERT_TRUE(run_until(io_, [&] { return !withholds_next_; }));
+
+  reads_.read(consensus::ReadToken{2});
+
+  ASSERT_TRUE(run_until(io_, [&] { return !answers_.empty(); }));
+  const auto* const first = std::get_if<consensus::ReadReady>(&answers_.front());
+  ASSERT_NE(first, nullptr);
+  EXPECT_EQ(first->token, consensus::ReadToken{2});
 }
 
 TEST_F(EtcdCatchingUpTest, ReadsEntriesOfWhichOnlyAFewFitIntoAnAnswer) {

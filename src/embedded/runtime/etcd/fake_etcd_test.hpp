@@ -37,6 +37,8 @@ class FakeEtcd {
     std::string body = {};
     /// Closes the connection in place of an answer.
     bool is_closed = false;
+    /// Keeps the connection open, and never answers.
+    bool is_withheld = false;
   };
   using Answering = std::function<Answer(const Request&)>;
 
@@ -93,6 +95,7 @@ class FakeEtcd {
     const Answer answer = request.path == "/version" ? Answer{.body = R"({"etcdserver":"3.6.0"})"}
                                                      : answering_(request);
     if (answer.is_closed) return peer->socket.close();
+    if (answer.is_withheld) return read(peer);
     boost::asio::write(
         peer->socket,
         boost::asio::buffer("HTTP/1.1 " + std::to_string(answer.status) +

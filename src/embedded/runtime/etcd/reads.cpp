@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/consensus/timing.hpp"
+
 namespace rollcall::runtime::etcd {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+using consensus::Timing;
 using namespace std::chrono_literals;
 
 /// For how long a slow answer makes later questions wait longer.
@@ -24,7 +27,8 @@ Reads::Reads(boost::asio::io_context& io, Client& client, const Keys& keys, Dura
       keys_(keys),
       pulse_(pulse),
       host_(host),
-      timer_(io) {}
+      timer_(io),
+      overlap_timer_(io) {}
 
 void Reads::start() {
   ask();
@@ -34,6 +38,7 @@ void Reads::start() {
 void Reads::stop() {
   scope_.reset();
   timer_.cancel();
+  overlap_timer_.cancel();
   next_.clear();
   pending_.clear();
 }
@@ -61,10 +66,21 @@ Patience Reads::patience() const {
   return {.attempt = attempt, .total = 2 * attempt};
 }
 
+bool Reads::may_ask() const {
+  if (next_.empty()) return reading_ == 0 && !is_pulsing_;
+  return reading_ == 0 || (!overlap_timer_.is_set() && reading_ < Timing::reads_overlapping_max);
+}
+
 void Reads::ask() {
-  const bool is_pulse = next_.empty();
-  if (is_reading_ || (is_pulse && is_pulsing_)) return;
-  (is_pulse ? is_pulsing_ : is_reading_) = true;
+  if (!may_ask()) return;
+  if (next_.empty()) {
+    is_pulsing_ = true;
+  } else {
+    ++reading_;
+    overlap_timer_.after(Timing::read_overlap_after, [this] {
+      if (!next_.empty()) ask();
+    });
+  }
   // The last entry is the one that is known, or after it.
   const ReadsHost::Followed followed = host_.followed();
   const Txn txn{.then = {RangeOp{.key = keys_.leader(), .is_keys_only = true},
@@ -79,7 +95,11 @@ void Reads::ask() {
       .asked = Clock::now(), .tokens = std::exchange(next_, {}), .followed = followed};
   client_.txn(txn, patience(),
               scope_.wrap([this, question](const std::expected<TxnResult, Failure>& answer) {
-                (question.tokens.empty() ? is_pulsing_ : is_reading_) = false;
+                if (question.tokens.empty()) {
+                  is_pulsing_ = false;
+                } else {
+                  --reading_;
+                }
                 on_answer(question, answer);
                 // Reads are refused until etcd answers again, so that must be noticed at once.
                 const bool is_unanswered = !answer && !answer.error().is_refused;

@@ -43,9 +43,9 @@ class ReadsHost {
 
 /// Linearizable reads: asks etcd's majority where the log ends, and says when that is applied.
 ///
-/// Reads that arrive while a question is in transit are answered by the next one. When there are no
-/// reads, it still asks once per pulse, which shows whether this member is up to date. No read
-/// waits for such a question.
+/// Reads that arrive while a question is in transit are answered by the next one, which does not
+/// wait long for a slow one. When there are no reads, it still asks once per pulse, which shows
+/// whether this member is up to date. No read waits for such a question.
 ///
 /// Limits:  tokens_max reads at once.
 /// Threads: the io_context's.
@@ -77,6 +77,7 @@ class Reads {
     Tokens tokens;
   };
 
+  [[nodiscard]] bool may_ask() const;
   void ask();
   [[nodiscard]] Patience patience() const;
   struct Question {
@@ -95,10 +96,11 @@ class Reads {
   ReadsHost& host_;
   Scope scope_;
   Timer timer_;
+  Timer overlap_timer_;
   Tokens next_;
   /// The questions in transit.
   bool is_pulsing_ = false;
-  bool is_reading_ = false;
+  std::size_t reading_ = 0;
   /// The longest time that a recent question took, and when it ended.
   Duration slowest_{};
   Time slowest_at_;

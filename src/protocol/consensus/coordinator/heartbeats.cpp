@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/consensus/coordinator/heartbeats.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/check.hpp"
@@ -109,7 +111,9 @@ void Heartbeats::on_renew(const std::string& from, const Renew& renew,
         .frame = RenewReply{.token = renew.token, .outcome = registry::Heartbeat::not_leading}});
     return;
   }
-  if (gathering_.size() >= 2 * count_max_) return;
+  std::size_t waiting = gathering_.size();
+  for (const Round& round : rounds_) waiting += round.noted.size();
+  if (waiting >= 4 * count_max_) return;
   registry::MemberName holder{renew.group, renew.id, renew.incarnation};
   const auto outcome = note_heartbeat(holder, keeper, moment);
   if (is_mutant(Mutant::heartbeat_unconfirmed)) {
@@ -141,6 +145,12 @@ void Heartbeats::on_reply(const RenewReply& reply, const Moment& moment) {
   }
 }
 
+Instant Heartbeats::confirm_at() const {
+  if (gathering_.empty() || rounds_.size() >= Timing::reads_overlapping_max) return never;
+  const Instant due = std::max(gathered_at_, confirm_from_);
+  return rounds_.empty() ? due : std::max(due, rounds_.back().asked + Timing::read_overlap_after);
+}
+
 void Heartbeats::confirm(const Moment& moment) {
   if (moment.now < confirm_at()) return;
   // A lone client that renews one lease after another is not held up.
@@ -148,23 +158,25 @@ void Heartbeats::confirm(const Moment& moment) {
   if (gathering_.size() > 1 && moment.registry.member_count() >= many_members) {
     confirm_from_ = moment.now + Timing::renewal_gathering;
   }
-  std::swap(confirming_, gathering_);
-  read_retry_ = {};
-  ask(moment);
+  const ReadToken read = read_token(++last_attempt_, ReadOwner::heartbeats);
+  rounds_.push_back({.read = read, .asked = moment.now, .noted = std::exchange(gathering_, {})});
+  moment.effects.emplace_back(ReadFromLog{read});
 }
 
-void Heartbeats::ask(const Moment& moment) {
-  read_again_ = never;
-  read_ = read_token(++last_attempt_, ReadOwner::heartbeats);
-  moment.effects.emplace_back(ReadFromLog{*read_});
+std::vector<Heartbeats::Noted> Heartbeats::take_rounds(std::vector<Round>::iterator last) {
+  std::vector<Noted> noted = std::move(rounds_.front().noted);
+  for (auto next = rounds_.begin(); next != last;) {
+    std::ranges::move((++next)->noted, std::back_inserter(noted));
+  }
+  rounds_.erase(rounds_.begin(), std::next(last));
+  return noted;
 }
 
 void Heartbeats::on_ready(ReadToken token, const Moment& moment) {
-  if (read_ != token) return;
-  read_.reset();
-  std::vector<Noted> noted;
-  std::swap(noted, confirming_);
-  for (Noted& one : noted) answer(std::move(one), moment);
+  const auto round = std::ranges::find(rounds_, token, &Round::read);
+  if (round == rounds_.end()) return;
+  read_retry_ = {};
+  for (Noted& one : take_rounds(round)) answer(std::move(one), moment);
   confirm(moment);
 }
 
@@ -178,24 +190,19 @@ void Heartbeats::answer(Noted noted, const Moment& moment) {
 }
 
 void Heartbeats::on_failed(ReadToken token, LogRefusal why, const Moment& moment) {
-  if (read_ != token) return;
-  read_.reset();
-  if (why == LogRefusal::overloaded) {
-    read_retry_ = next_retry(read_retry_);
-    read_again_ = moment.now + read_retry_;
-    return;
-  }
-  forget_noted(moment);
+  const auto round = std::ranges::find(rounds_, token, &Round::read);
+  if (round == rounds_.end()) return;
+  if (why != LogRefusal::overloaded) return forget_noted(moment);
+  std::ranges::move(round->noted, std::back_inserter(gathering_));
+  rounds_.erase(round);
+  read_retry_ = next_retry(read_retry_);
+  gathered_at_ = confirm_from_ = moment.now + read_retry_;
 }
 
 void Heartbeats::forget_noted(const Moment& moment) {
-  read_.reset();
-  read_again_ = never;
   std::vector<Noted> lost;
-  std::swap(lost, confirming_);
-  lost.insert(lost.end(), std::make_move_iterator(gathering_.begin()),
-              std::make_move_iterator(gathering_.end()));
-  gathering_.clear();
+  if (!rounds_.empty()) lost = take_rounds(std::prev(rounds_.end()));
+  std::ranges::move(std::exchange(gathering_, {}), std::back_inserter(lost));
   for (Noted& one : lost) {
     if (one.member.empty()) {
       retry_later(one.token, moment);
@@ -223,15 +230,14 @@ void Heartbeats::on_deadline(registry::LeaseKeeper& keeper, const Moment& moment
   while (const auto number = retries_.take_due(moment.now)) {
     try_one(*number, open_.at(*number), keeper, moment);
   }
-  if (read_again_ <= moment.now) ask(moment);
   confirm(moment);
 }
 
 void Heartbeats::check_invariants() const {
   ROLLCALL_CHECK(open_.size() <= count_max_);
-  ROLLCALL_CHECK(!is_gathering() || confirm_at() != never);
-  // Whoever waits for a confirmation waits for a read, or for when it is asked again.
-  ROLLCALL_CHECK(confirming_.empty() == (!read_ && read_again_ == never));
+  ROLLCALL_CHECK(rounds_.size() <= Timing::reads_overlapping_max);
+  // Whoever waits for a confirmation waits for a read, or for the time of the next.
+  ROLLCALL_CHECK(gathering_.empty() || !rounds_.empty() || confirm_at() != never);
 }
 
 }  // namespace rollcall::consensus

@@ -6,7 +6,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <expected>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,13 +23,14 @@ namespace rollcall::consensus {
 ///
 /// The leader notes a heartbeat immediately, but answers only after a later read has confirmed that
 /// it still leads: what a deposed leader noted is lost, so clients must not believe that it
-/// counted. Heartbeats that arrive during such a read share the next one.
+/// counted. Heartbeats that arrive during such a read share the next one, which does not wait long
+/// for a slow one: two slow reads in a row could take longer than a client waits.
 ///
 /// The answer reflects the state when the read completes. When the heartbeat was noted, an entry
 /// that others had already seen may not have been applied here yet.
 ///
-/// Limits:  heartbeats_open_max of this member's own, and as many of others on the leader. Further
-///          ones from other members are dropped, and those members ask again.
+/// Limits:  heartbeats_open_max of this member's own, and four times as many in all on the leader.
+///          Further ones from other members are dropped, and those members ask again.
 /// Threads: none; the caller serialises calls.
 class Heartbeats {
  public:
@@ -53,7 +53,7 @@ class Heartbeats {
   void on_deadline(registry::LeaseKeeper& keeper, const Moment& moment);
 
   [[nodiscard]] Instant next_deadline() const {
-    return std::min({ends_.next(), retries_.next(), read_again_, confirm_at()});
+    return std::min({ends_.next(), retries_.next(), confirm_at()});
   }
   /// When the oldest of this member's open heartbeats came; never if there is none.
   [[nodiscard]] Instant waiting_since() const {
@@ -77,18 +77,22 @@ class Heartbeats {
     registry::MemberName holder;
     registry::Heartbeat outcome{};
   };
+  /// An open read, and the heartbeats that were noted since the read before it.
+  struct Round {
+    ReadToken read{};
+    Instant asked{};
+    std::vector<Noted> noted;
+  };
 
   void try_one(Number number, Open& open, registry::LeaseKeeper& keeper, const Moment& moment);
   void finish(Number number, std::expected<registry::Heartbeat, RequestFailure> result,
               const Moment& moment);
   void retry_later(Number number, const Moment& moment);
-  [[nodiscard]] bool is_gathering() const { return confirming_.empty() && !gathering_.empty(); }
-  [[nodiscard]] Instant confirm_at() const {
-    return is_gathering() ? std::max(gathered_at_, confirm_from_) : never;
-  }
+  [[nodiscard]] Instant confirm_at() const;
   void gather(Noted noted, const Moment& moment);
   void confirm(const Moment& moment);
-  void ask(const Moment& moment);
+  /// Ends this round and all before it, and gives what they had noted.
+  std::vector<Noted> take_rounds(std::vector<Round>::iterator last);
   void answer(Noted noted, const Moment& moment);
   /// Drops all noted heartbeats: other members are told to ask again, and this member's own are due
   /// immediately.
@@ -103,9 +107,7 @@ class Heartbeats {
   Alarms<Number> ends_;
   Alarms<Number> retries_;
   std::vector<Noted> gathering_;
-  std::vector<Noted> confirming_;  // those that the present read confirms
-  std::optional<ReadToken> read_;
-  Instant read_again_ = never;
+  std::vector<Round> rounds_;  // the oldest first
   Duration read_retry_{};
   Instant confirm_from_ = Instant::min();
   Instant gathered_at_ = never;  // when the first of gathering_ has waited long enough

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -54,18 +55,39 @@ class HeartbeatsTest : public testing::Test {
   void heartbeat() {
     heartbeats_.heartbeat(RequestToken{1}, {"jobs", "x"}, now_ + 1s, keeper_, at());
   }
-  void renew() {
-    heartbeats_.on_renew("b", {.token = 7, .group = "jobs", .id = "x"}, keeper_, at());
+  void renew(std::uint64_t token = 7) {
+    heartbeats_.on_renew("b", {.token = token, .group = "jobs", .id = "x"}, keeper_, at());
   }
   /// The log confirms the read that was asked for last.
   void confirm() {
-    std::optional<ReadToken> read;
-    for (const AgreementEffect& effect : effects_) {
-      if (const auto* const asked = std::get_if<ReadFromLog>(&effect)) read = asked->token;
-    }
-    ASSERT_TRUE(read.has_value());
+    ASSERT_FALSE(reads().empty());
+    confirm(reads().back());
+  }
+  void confirm(ReadToken read) {
     effects_.clear();
-    heartbeats_.on_ready(*read, at());
+    heartbeats_.on_ready(read, at());
+    heartbeats_.check_invariants();
+  }
+  [[nodiscard]] std::vector<ReadToken> reads() const {
+    std::vector<ReadToken> found;
+    for (const AgreementEffect& effect : effects_) {
+      const auto* const asked = std::get_if<ReadFromLog>(&effect);
+      if (asked != nullptr) found.push_back(asked->token);
+    }
+    return found;
+  }
+  /// The tokens of the other member's renewals that are answered.
+  [[nodiscard]] std::vector<std::uint64_t> replies() const {
+    std::vector<std::uint64_t> found;
+    for (const AgreementEffect& effect : effects_) {
+      const auto* const sent = std::get_if<SendToMember>(&effect);
+      if (sent != nullptr) found.push_back(std::get<RenewReply>(sent->frame).token);
+    }
+    return found;
+  }
+  void pass(Duration time) {
+    now_ += time;
+    if (heartbeats_.next_deadline() <= now_) heartbeats_.on_deadline(keeper_, at());
     heartbeats_.check_invariants();
   }
   /// What this member's client, or the other member, is told.
@@ -167,6 +189,56 @@ TEST_F(HeartbeatsTest, AMemberWithoutALeaseIsNotAskedToWait) {
   heartbeat();
   confirm();
   EXPECT_EQ(told(), Heartbeat::no_such_lease);
+}
+
+TEST_F(HeartbeatsTest, ASlowReadDoesNotHoldBackTheNextAndConfirmsNothingThatCameLater) {
+  join();
+  renew(1);
+  pass(10ms);
+  renew(2);
+  renew(3);
+  EXPECT_EQ(reads().size(), 1U);
+
+  pass(240ms);
+  const std::vector<ReadToken> asked = reads();
+  ASSERT_EQ(asked.size(), 2U);
+
+  confirm(asked[0]);
+  EXPECT_EQ(replies(), (std::vector<std::uint64_t>{1}));
+  confirm(asked[1]);
+  EXPECT_EQ(replies(), (std::vector<std::uint64_t>{2, 3}));
+}
+
+TEST_F(HeartbeatsTest, FewReadsAreOpenAndTheLastConfirmsAllBeforeIt) {
+  join();
+  for (std::uint64_t token = 1; token <= 60; ++token) {
+    renew(token);
+    pass(1s);
+  }
+  const std::vector<ReadToken> asked = reads();
+  ASSERT_EQ(asked.size(), 8U);
+
+  confirm(asked.back());
+  EXPECT_EQ(replies().size(), 8U);
+  confirm();
+  EXPECT_EQ(replies().size(), 52U);
+  confirm(asked.front());
+  EXPECT_TRUE(effects_.empty());
+}
+
+TEST_F(HeartbeatsTest, AnOverloadedLogIsAskedAgainAfterAPause) {
+  join();
+  renew(1);
+  const ReadToken refused = reads().at(0);
+  effects_.clear();
+
+  heartbeats_.on_failed(refused, LogRefusal::overloaded, at());
+  renew(2);
+  EXPECT_TRUE(effects_.empty());
+
+  pass(Timing::retry_min);
+  confirm();
+  EXPECT_EQ(replies(), (std::vector<std::uint64_t>{1, 2}));
 }
 
 TEST_F(HeartbeatsTest, ManyMembersShareARoundButNoneWaitsTwiceInARow) {
