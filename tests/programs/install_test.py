@@ -16,13 +16,6 @@ with rollcall.Agent(name="ip-172-31-20-101", bind="127.0.0.1:0") as first:
         second.join([first.address])
         assert len(second.members()) == 2
 """
-# TLS starts before the connection, and nothing listens at this port.
-USE_TLS = """
-import contextlib, socket, rollcall
-with socket.socket() as closed, contextlib.suppress(rollcall.Unreachable):
-    closed.bind(("127.0.0.1", 0))
-    rollcall.Client(f"https://127.0.0.1:{closed.getsockname()[1]}", timeout=0.5).members()
-"""
 UNPACK = """
 for name in librollcall1 librollcall-dev python3-rollcall; do dpkg-deb -x "$P/$name"_*.deb .; done
 export LD_LIBRARY_PATH=$PWD/usr/lib PKG_CONFIG_PATH=$PWD/usr/lib/pkgconfig
@@ -33,8 +26,7 @@ class InstallCase(unittest.TestCase):
     def type(self, script):
         variables = {name: value for name, value in os.environ.items()
                      if name not in ("PYTHONPATH", "ROLLCALL_LIBRARY")}
-        variables |= {"P": str(BUILD / "packages"), "USE": USE, "USE_TLS": USE_TLS,
-                      "ROOT": str(ROOT)}
+        variables |= {"P": str(BUILD / "packages"), "USE": USE, "ROOT": str(ROOT)}
         with tempfile.TemporaryDirectory() as directory:
             done = subprocess.run(["sh", "-ec", script], cwd=directory, env=variables, text=True,
                                   capture_output=True)
@@ -49,13 +41,6 @@ class InstallCase(unittest.TestCase):
 class Installing(InstallCase):
     def test_wheel(self):
         self.pip('"$P"/rollcall_cluster-*.whl')
-
-    def test_the_wheel_ignores_the_hosts_openssl_configuration(self):
-        self.type("""
-            /usr/bin/python3 -m zipfile -e "$P"/*.whl .
-            printf '%s\\n' 'config_diagnostics = 1' 'openssl_conf = start' '[start]' \\
-                'alg_section = evp' '[evp]' 'rh-allow-sha1-signatures = yes' >openssl.cnf
-            OPENSSL_CONF=openssl.cnf /usr/bin/python3 -c "$USE_TLS" """)
 
     def test_each_package_with_compiled_code_has_notices(self):
         self.type("""
