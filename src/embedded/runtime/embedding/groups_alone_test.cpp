@@ -1,7 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <atomic>
 #include <future>
+#include <thread>
 
 #include "base/sample_names_test.hpp"
 #include "embedded/runtime/embedding/groups_rig_test.hpp"
@@ -149,18 +151,25 @@ TEST_F(OneVoterTest, FrozenItRefusesAndThawedItGoesOn) {
   EXPECT_TRUE(joined) << joined.error().message;
 }
 
-TEST_F(OneVoterTest, GivesALargeGroupWholeWhileItChanges) {
-  constexpr std::size_t count = 6000;  // three slices
-  std::atomic<std::size_t> answered = 0;
-  for (std::size_t i = 0; i < count; ++i) {
-    a_.groups()->join("large", client(id_named("w" + std::to_string(i))), 20s,
-                      [&](const auto& joined) {
-                        EXPECT_TRUE(joined);
-                        ++answered;
-                      });
-  }
-  ASSERT_TRUE(io::eventually([&] { return answered == count; }));
+class LargeGroupTest : public OneVoterTest {
+ protected:
+  static constexpr std::size_t count = 6000;
 
+  void SetUp() override {
+    for (std::size_t i = 0; i < count; ++i) {
+      a_.groups()->join("large", client(id_named("w" + std::to_string(i))), 20s,
+                        [this](const auto& joined) {
+                          EXPECT_TRUE(joined);
+                          ++answered_;
+                        });
+    }
+    ASSERT_TRUE(io::eventually([&] { return answered_ == count; }));
+  }
+
+  std::atomic<std::size_t> answered_ = 0;
+};
+
+TEST_F(LargeGroupTest, IsGivenWholeWhileItChanges) {
   std::promise<std::expected<Group, Error>> promise;
   a_.groups()->get("large", Consistency::local, 5s,
                    [&](auto result) { promise.set_value(std::move(result)); });
@@ -169,8 +178,30 @@ TEST_F(OneVoterTest, GivesALargeGroupWholeWhileItChanges) {
 
   ASSERT_TRUE(group);
   EXPECT_EQ(group->members.size(), count - (group->view.number - count));
-  EXPECT_EQ(group->view.members.size(), group->members.size());
+  EXPECT_TRUE(std::ranges::equal(group->view.members, group->members, {}, {},
+                                 [](const GroupMember& member) { return member.spec.id; }));
   EXPECT_EQ(group->view.leader, group->view.number == count ? "w0"_id : "w1"_id);
+}
+
+TEST_F(LargeGroupTest, LeavesTheAgreementManyTurnsWhileItIsCopied) {
+  Groups& groups = *a_.groups();
+  bool is_copied = false;
+  std::size_t turns = 0;
+  std::promise<void> ended;
+  // Each answer uses up the time of a turn, so that the next one has to wait for a slice.
+  Groups::Callback<Group> ask_again = [&](const auto&) {
+    if (is_copied) return ended.set_value();
+    if (turns++ == 0) {
+      groups.get("large", Consistency::local, 5s, [&](const auto&) { is_copied = true; });
+    }
+    std::this_thread::sleep_for(3ms);
+    groups.get("cluster", Consistency::local, 5s, ask_again);
+  };
+
+  groups.get("cluster", Consistency::local, 5s, ask_again);
+  ended.get_future().wait();
+
+  EXPECT_GE(turns, count / 256);
 }
 
 TEST_F(GroupsTest, WithoutADirectoryTheIntroducerAgreesFromMemory) {

@@ -42,15 +42,21 @@ std::size_t copied_bytes(const registry::ViewDelta& delta) {
 struct GroupCopy {
   Groups::Callback<Group> done;
   Group result;
-  std::vector<registry::Member> members = {};
+  std::vector<registry::Member> members;
+
+  /// The thread reads a frame or less from each stream between two slices. With slices that take
+  /// several milliseconds, a follower would fall behind its leader.
+  static constexpr std::size_t slice_max = 128;
 
   /// True: it has answered.
   bool step(AgreementLoop& loop) {
-    const std::size_t end = std::min(members.size(), result.members.size() + copy_slice_max);
+    const std::size_t end = std::min(members.size(), result.members.size() + slice_max);
     const registry::Group* const group = loop.registry().find(result.view.group);
     for (std::size_t i = result.members.size(); i < end; ++i) {
+      const registry::Member kept = std::move(members[i]);
       GroupMember& shown =
-          result.members.emplace_back(to_public(members[i], result.view.group, loop.registry()));
+          result.members.emplace_back(to_public(kept, result.view.group, loop.registry()));
+      result.view.members.push_back(shown.spec.id);
       const registry::Member* const member =
           group == nullptr ? nullptr : group->find(shown.spec.id);
       if (member == nullptr || member->since != shown.since) continue;
@@ -62,6 +68,30 @@ struct GroupCopy {
     return true;
   }
 };
+
+/// The only part of a copy that cannot be done in slices, so it decodes nothing.
+std::vector<registry::Member> first_members(const registry::Group& group, std::size_t count_max) {
+  std::vector<registry::Member> members;
+  members.reserve(std::min(group.size(), count_max));
+  for (const auto& [standing, member] : group.members()) {
+    if (members.size() == count_max) break;
+    members.push_back(member);
+  }
+  return members;
+}
+
+void start_copy(AgreementLoop& loop, const registry::Group& group, Consistency consistency,
+                std::vector<registry::Member> members, Groups::Callback<Group> done) {
+  Group result{.view = to_public(group.view(std::min<std::size_t>(members.size(), 1))),
+               .stale_for = age_of_read(loop, consistency),
+               .limit = group.terms().limit,
+               .shards = group.terms().shards};
+  result.view.members.clear();
+  result.view.members.reserve(members.size());
+  result.members.reserve(members.size());
+  run_slices(loop, std::make_shared<GroupCopy>(
+                       GroupCopy{std::move(done), std::move(result), std::move(members)}));
+}
 
 // --- All groups ------------------------------------------------------------------------------
 
@@ -227,22 +257,10 @@ Error missing_group(const AgreementLoop& loop, const std::string& group) {
 }
 
 void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,
-                Groups::Callback<Group> done, std::size_t members_max) {
+                Groups::Callback<Group> done) {
   const registry::Group* const found = loop.registry().find(group);
   if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
-  const auto copy =
-      std::make_shared<GroupCopy>(GroupCopy{.done = std::move(done),
-                                            .result = {.view = to_public(found->view(members_max)),
-                                                       .stale_for = age_of_read(loop, consistency),
-                                                       .limit = found->terms().limit,
-                                                       .shards = found->terms().shards}});
-  const std::size_t count = std::min(found->size(), members_max);
-  copy->result.members.reserve(count);
-  copy->members.reserve(count);
-  for (auto at = found->members().begin(); copy->members.size() < count; ++at) {
-    copy->members.push_back(at->second);
-  }
-  run_slices(loop, copy);
+  start_copy(loop, *found, consistency, first_members(*found, SIZE_MAX), std::move(done));
 }
 
 void share_copy(AgreementLoop& loop, const std::string& group, Consistency consistency,
@@ -250,13 +268,13 @@ void share_copy(AgreementLoop& loop, const std::string& group, Consistency consi
   const registry::Group* const found = loop.registry().find(group);
   if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
   const std::size_t size = found->size();
-  std::size_t left = std::min(size, members_max);
-  if (!loop.copy_budget().allows(left * CopyBudget::bytes_of_item(0))) {
+  if (!loop.copy_budget().allows(std::min(size, members_max) * CopyBudget::bytes_of_item(0))) {
     return done(refuse_copy(loop));
   }
+  std::vector<registry::Member> members = first_members(*found, members_max);
   std::size_t bytes = 0;
-  for (auto at = found->members().begin(); left > 0; ++at, --left) {
-    bytes += CopyBudget::bytes_of_item(at->second.spec.content_bytes());
+  for (const registry::Member& member : members) {
+    bytes += CopyBudget::bytes_of_item(member.spec.content_bytes());
   }
   const CopyBudget::Share share = loop.copy_budget().take(bytes);
   if (!share) return done(refuse_copy(loop));
@@ -264,7 +282,7 @@ void share_copy(AgreementLoop& loop, const std::string& group, Consistency consi
     if (!copy) return done(std::unexpected(std::move(copy).error()));
     done(std::make_shared<const SharedGroup>(*std::move(copy), share, size));
   };
-  copy_group(loop, group, consistency, answer, members_max);
+  start_copy(loop, *found, consistency, std::move(members), answer);
 }
 
 void copy_summaries(AgreementLoop& loop, Groups::Callback<std::vector<GroupSummary>> done) {

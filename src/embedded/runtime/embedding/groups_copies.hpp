@@ -16,7 +16,7 @@
 /// Answers that are copies of a large part of the registry, put together in slices between which
 /// the agreement has its turns.
 ///
-/// Limits:  copy_slice_max members, groups or changes a slice.
+/// Limits:  at most copy_slice_max members, groups or changes a slice.
 /// Threads: the agreement's; they call back there, once, perhaps at once.
 namespace rollcall::runtime {
 
@@ -45,10 +45,11 @@ std::optional<Duration> age_of_read(const AgreementLoop& loop, Consistency consi
 /// A group that a stored copy lacks may only not have come yet.
 Error missing_group(const AgreementLoop& loop, const std::string& group);
 
-/// The group as it is at the call. Its view names only the members that are copied.
+/// The group as it is at the call.
 void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,
-                Groups::Callback<Group> done, std::size_t members_max = SIZE_MAX);
-/// The same within the loop's CopyBudget, for a reader that may hold it for long.
+                Groups::Callback<Group> done);
+/// The same within the loop's CopyBudget, for a reader that may hold it for long. Its view names
+/// only the members that are copied.
 void share_copy(AgreementLoop& loop, const std::string& group, Consistency consistency,
                 const Groups::Callback<SharedGroup::Ptr>& done, std::size_t members_max = SIZE_MAX);
 /// Each group as it is in its slice.
