@@ -17,25 +17,32 @@ bool has_lease(const registry::Member* member) {
   return member != nullptr && member->spec.ttl() > Duration::zero();
 }
 
+bool must_run_out(const registry::Registry& registry, const std::string& group,
+                  const registry::Member& member) {
+  return registry.find(group)->is_condemned(member) ||
+         registry::is_drained(registry, group, member);
+}
+
 /// On the leader. The lease of another incarnation is not touched.
 registry::Heartbeat note_heartbeat(const registry::MemberName& holder,
                                    registry::LeaseKeeper& keeper, const Moment& moment) {
   const registry::Member* const member = moment.registry.find_member(holder);
   if (!has_lease(member)) return registry::Heartbeat::no_such_lease;
-  if (moment.registry.find(holder.group)->is_condemned(*member) ||
-      registry::is_drained(moment.registry, holder.group, *member)) {
-    return registry::Heartbeat::expiring;
-  }
+  if (must_run_out(moment.registry, holder.group, *member)) return registry::Heartbeat::expiring;
   return keeper.on_heartbeat(holder.group, holder.id, moment.now);
 }
 
-/// By a registry that has all that was committed when the heartbeat came. Who lost its lease has
-/// renewed nothing, and whose lease had not been applied yet must be noted once more.
-registry::Heartbeat confirmed(registry::Heartbeat noted, bool is_there) {
+/// By a registry that has all that was committed when the heartbeat came. Who lost its lease or
+/// was drained has renewed nothing, and whose lease had not been applied yet must be noted once
+/// more.
+registry::Heartbeat confirmed(registry::Heartbeat noted, const registry::MemberName& holder,
+                              const registry::Registry& registry) {
   using registry::Heartbeat;
-  if (noted == Heartbeat::renewed && !is_there) return Heartbeat::no_such_lease;
-  if (noted == Heartbeat::no_such_lease && is_there) return Heartbeat::not_leading;
-  return noted;
+  const registry::Member* const member = registry.find_member(holder);
+  if (noted == Heartbeat::no_such_lease && has_lease(member)) return Heartbeat::not_leading;
+  if (noted != Heartbeat::renewed) return noted;
+  if (!has_lease(member)) return Heartbeat::no_such_lease;
+  return must_run_out(registry, holder.group, *member) ? Heartbeat::expiring : noted;
 }
 
 }  // namespace
@@ -182,9 +189,8 @@ void Heartbeats::on_ready(ReadToken token, const Moment& moment) {
 
 void Heartbeats::answer(Noted noted, const Moment& moment) {
   pace_.on_answered(noted.member, moment.now);
-  const RenewReply reply{
-      .token = noted.token,
-      .outcome = confirmed(noted.outcome, has_lease(moment.registry.find_member(noted.holder)))};
+  const RenewReply reply{.token = noted.token,
+                         .outcome = confirmed(noted.outcome, noted.holder, moment.registry)};
   if (noted.member.empty()) return on_reply(reply, moment);
   moment.effects.emplace_back(SendToMember{.to = std::move(noted.member), .frame = reply});
 }

@@ -15,6 +15,7 @@
 #include "protocol/consensus/coordinator/proposals.hpp"
 #include "protocol/consensus/coordinator/reads.hpp"
 #include "protocol/registry/commands.hpp"
+#include "protocol/registry/marks.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -160,6 +161,16 @@ TEST_F(HeartbeatsTest, WhoWasEvictedByWhatWasNotAppliedYetHasRenewedNothing) {
   evict(again);
   confirm();
   EXPECT_EQ(told(), Heartbeat::no_such_lease);
+}
+
+/// The operator's agent can apply a drain before a leader with a slow disk does.
+TEST_F(HeartbeatsTest, WhoWasDrainedByWhatWasNotAppliedYetIsToldSo) {
+  join();
+  renew();
+  const std::uint64_t incarnation = registry_.find("jobs")->leader()->since;
+  apply(registry::mark(registry::MarkKind::drain, {"jobs", "x", incarnation}, {}));
+  confirm();
+  EXPECT_EQ(told(), Heartbeat::expiring);
 }
 
 TEST_F(HeartbeatsTest, WhoseJoinWasNotAppliedYetIsNotedOnceMore) {
