@@ -6,7 +6,7 @@ import unittest
 import allocations
 from rig import Rig, eventually
 
-# Of three voters together. It is about 42, and more where the batches are smaller.
+# Of three voters together. It is about 51, and more where the batches are smaller.
 ALLOCATIONS_MAX = 60
 
 
