@@ -24,10 +24,10 @@ const ID_PREFIX = `${/[A-Za-z0-9][\w-]{0,62}/.exec(hostname())?.[0] ?? 'host'}-$
  */
 export class Hold {
   readonly state: HoldState;
+  readonly #done: PromiseWithResolvers<void> = Promise.withResolvers();
+  readonly #ending: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Fulfilled when no further call is needed. */
-  readonly done: Promise<void>;
-  #onDone = (): void => undefined;
-  #onEnding = (): void => undefined;
+  readonly done = this.#done.promise;
   #timer: NodeJS.Timeout | undefined;
   /** It is in a lane's queue, or has a call open. */
   #isCalling = false;
@@ -40,7 +40,6 @@ export class Hold {
     private readonly signal: AbortSignal,
     work: (grant: HeldGrant) => Promise<void>,
   ) {
-    this.done = new Promise((resolve) => (this.#onDone = resolve));
     const id = ID_PREFIX + randomBytes(12).toString('hex');
     this.state = new HoldState(id, terms, session.agents.count, (grant) => {
       const held = new HeldGrant(grant, signal, this.state);
@@ -53,11 +52,10 @@ export class Hold {
 
   /** Joins, and runs the work for each grant. It then gives the end a moment to be confirmed. */
   async run(): Promise<void> {
-    const ending = new Promise<void>((resolve) => (this.#onEnding = resolve));
     this.session.add(this);
     this.ring();
     const unlink = onAbort(this.signal, () => this.#change((now) => this.state.stop(now)));
-    await ending;
+    await this.#ending.promise;
     unlink();
     await within(END_TIMEOUT_MS, this.done);
   }
@@ -106,7 +104,7 @@ export class Hold {
     state.checkDeadline(now);
     apply?.(now);
     state.advance(now);
-    if (state.isEnding) this.#onEnding();
+    if (state.isEnding) this.#ending.resolve();
 
     let delay = this.#isCalling || state.isSilent ? Infinity : this.#callOrFinish(now);
     if (state.running.size > 0) {
@@ -128,7 +126,7 @@ export class Hold {
     if (this.state.isDone) {
       this.#isDone = true;
       this.session.remove(this);
-      this.#onDone();
+      this.#done.resolve();
     } else if (this.state.nextCallAt <= now.monotonic) {
       this.#isCalling = true;
       this.session.lanes[this.state.pool].enqueue(this);

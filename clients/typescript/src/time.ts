@@ -44,12 +44,10 @@ export function startTimeout(ms: number, expire: () => void): () => void {
 /** Ends early if the signal is aborted, and says whether it is not. */
 export async function sleep(ms: number, signal: AbortSignal): Promise<boolean> {
   if (ms > 0) {
-    let unlink = (): void => undefined;
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, ms).unref();
-      unlink = onAbort(signal, resolve);
-    });
+    const { promise, resolve }: PromiseWithResolvers<void> = Promise.withResolvers();
+    const timer = setTimeout(resolve, ms).unref();
+    const unlink = onAbort(signal, resolve);
+    await promise;
     clearTimeout(timer);
     unlink();
   }
