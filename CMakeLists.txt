@@ -3,7 +3,7 @@
 #
 # One target a module; the links between the targets are the dependency rule of ARCHITECTURE.md.
 # scripts/check enforces the same rule on every #include.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(rollcall LANGUAGES CXX DESCRIPTION "Membership and failure detection")
 # Not by project(): that makes it the version of a parent project, too, if it has none.
 set(PROJECT_VERSION 0.4.0)
@@ -42,7 +42,7 @@ rollcall_room(protocol/member DEPENDS gossip consensus seal)
 rollcall_room(system/io DEPENDS schema os PCH asio LINKS Boost::headers Threads::Threads OpenSSL::SSL)
 rollcall_room(client/lease DEPENDS election io)
 rollcall_room(embedded/runtime DEPENDS member lease PCH asio
-              LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
+              LINKS Boost::headers SQLite3::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
                     ${rollcall_nghttp2})
 rollcall_room(system/http DEPENDS io PCH asio
               LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)

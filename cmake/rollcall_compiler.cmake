@@ -26,18 +26,9 @@ target_compile_options(rollcall_warnings INTERFACE
   $<$<BOOL:${ROLLCALL_WERROR}>:-Werror>
   # A designated initialiser names what differs from the defaults; the rest is meant.
   -Wno-missing-field-initializers
-  # g++ 12 sees overlapping and oversized copies inside std::string that are not there (GCC bugs
-  # 105651, 105329).
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overread>
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds>
-  # And in optimised batches it takes the unused alternatives of a variant for values that are read
+  # In optimised batches g++ takes the unused alternatives of a variant for values that are read
   # before they are set (GCC bug 80635); clang's analysis and the sanitizers look at the same.
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
-  # libstdc++ 12's stable algorithms use std::get_temporary_buffer, which clang blames on the caller;
-  # g++ still warns of what is deprecated in our own code.
-  $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 # --- sanitizers --------------------------------------------------------------------------------
 if(ROLLCALL_SANITIZE)
@@ -81,7 +72,7 @@ if(ROLLCALL_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
 endif()
 
 find_program(ROLLCALL_MOLD mold)
-find_program(ROLLCALL_LLD NAMES ld.lld-19 ld.lld)
+find_program(ROLLCALL_LLD NAMES ld.lld-22 ld.lld)
 if(ROLLCALL_IPO)
   set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
 elseif(CMAKE_CROSSCOMPILING)

@@ -9,7 +9,7 @@ set_target_properties(rollcall_cpp_driver PROPERTIES EXCLUDE_FROM_ALL ON)
 # The project does not enable the language C, so that its users need no compiler for that.
 add_custom_command(
   OUTPUT rollcall_c_driver
-  COMMAND "${CMAKE_CXX_COMPILER}" -x c -std=gnu11 -Wall -Wextra -Wpedantic -Wshadow -Wconversion
+  COMMAND "${CMAKE_CXX_COMPILER}" -x c -std=gnu23 -Wall -Wextra -Wpedantic -Wshadow -Wconversion
           -Werror "-I${PROJECT_SOURCE_DIR}/include" "${suite}/drivers/c_library.c"
           "-L${PROJECT_BINARY_DIR}" "-Wl,-rpath,${PROJECT_BINARY_DIR}" -lrollcall -o rollcall_c_driver
   DEPENDS "${suite}/drivers/c_library.c" rollcall_shared

@@ -31,8 +31,18 @@ macro(rollcall_find_library name header debian_package)
 endmacro()
 
 # --- for the library ---------------------------------------------------------------------------
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
-  rollcall_note_missing("g++ 12 or later, not ${CMAKE_CXX_COMPILER_VERSION}" g++)
+# clang uses GCC's library too, so that is what is checked. conda-forge's newest cross compiler is GCC 15.
+set(rollcall_gcc_version 16)
+if(CMAKE_CROSSCOMPILING)
+  set(rollcall_gcc_version 15)
+endif()
+try_compile(rollcall_has_gcc SOURCE_FROM_CONTENT gcc.cpp
+  "#include <version>
+   static_assert(_GLIBCXX_RELEASE >= ${rollcall_gcc_version});
+   int main() {}" NO_CACHE)
+if(NOT rollcall_has_gcc)
+  list(APPEND rollcall_missing
+       "GCC ${rollcall_gcc_version} or later, or clang with its C++ library (scripts/toolchain fetches it)")
 endif()
 find_package(Threads REQUIRED)
 
@@ -133,6 +143,9 @@ if(ROLLCALL_TESTS)
   find_package(rapidcheck QUIET)
   if(NOT rapidcheck_FOUND)
     rollcall_note_missing(RapidCheck librapidcheck-dev)
+  else()
+    # It uses std::aligned_storage, which clang blames on the tests.
+    target_compile_options(rapidcheck INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
   endif()
 endif()
 if(ROLLCALL_BENCH)

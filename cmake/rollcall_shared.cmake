@@ -24,6 +24,10 @@ function(rollcall_c_library target)
 endfunction()
 
 rollcall_c_library(rollcall_shared sodium sqlite3 nghttp2 OpenSSL::SSL)
+if(ROLLCALL_LEAN)
+  # The packaged library runs where the system's libstdc++ is older than the compiler's.
+  target_link_options(rollcall_shared PRIVATE -static-libstdc++)
+endif()
 add_library(rollcall::c ALIAS rollcall_shared)
 set_target_properties(rollcall_shared PROPERTIES EXPORT_NAME c)
 if(NOT PROJECT_IS_TOP_LEVEL AND NOT ROLLCALL_INSTALL)

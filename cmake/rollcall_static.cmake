@@ -14,6 +14,13 @@ set(static_libraries yaml-cpp re2 ${ROLLCALL_RE2_STATIC_LIBRARIES} sqlite3 sodiu
 list(TRANSFORM static_libraries PREPEND -l)  # so that none is taken for a target
 # Position-independent like the ordinary programs, so that their addresses are random too.
 set(static_link_options -static-pie LINKER:--gc-sections)
+# A libstdc++ that was built for glibc before 2.34 refers to these only weakly, and has no threads without them.
+set(thread_functions cond_broadcast cond_destroy cond_signal cond_wait create detach getspecific join key_create
+                     key_delete mutex_lock mutex_unlock once rwlock_rdlock rwlock_unlock rwlock_wrlock setspecific)
+list(TRANSFORM thread_functions PREPEND pthread_)
+list(APPEND thread_functions __pthread_key_create sched_yield)
+list(TRANSFORM thread_functions PREPEND LINKER:--undefined=)
+list(APPEND static_link_options ${thread_functions})
 
 try_compile(can_link_statically SOURCE_FROM_CONTENT static.cpp "int main() {}"
             LINK_OPTIONS ${static_link_options} LINK_LIBRARIES ${static_libraries}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # wheel/librollcall.so.1: the same objects as the ordinary library, linked so that they need only what every
-# Linux with glibc has. libgcc stays shared, because its archive needs glibc 2.35.
+# Linux with glibc has. libgcc stays shared, because its archive may need glibc 2.35.
 set(wheel "${PROJECT_BINARY_DIR}/wheel")
 
 # Debian compiles libnghttp2.a for programs, which own `stderr`. In a library it gets a copy of that pointer.

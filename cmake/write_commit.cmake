@@ -5,7 +5,7 @@
 #
 # Writes the source file of rollcall::build_commit(). It runs in every build, because a new commit does not
 # make CMake configure again, and it touches the file only if the text has changed.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # `git archive` puts the commit here (.gitattributes).
 set(hash "$Format:%H$")

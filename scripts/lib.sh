@@ -7,6 +7,8 @@ set -euo pipefail
 
 rollcall_root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 rollcall_jobs=${ROLLCALL_JOBS:-$(nproc)}
+# What scripts/toolchain has fetched.
+[[ :$PATH: == *":$rollcall_root/build/toolchain/bin:"* ]] || PATH=$rollcall_root/build/toolchain/bin:$PATH
 
 say() { printf '== %s\n' "$*"; }
 
@@ -14,6 +16,9 @@ die() {
   printf '%s: %s\n' "$(basename "$0")" "$*" >&2
   exit 1
 }
+
+# is_at_least MINIMUM VERSION
+is_at_least() { printf '%s\n' "$1" "$2" | sort --version-sort --check=quiet; }
 
 # packages_in SECTION…: the names listed under these headings of packages.txt. Of "A | B", it is A
 # unless this system's apt has no such package.
@@ -102,13 +107,10 @@ build_jobs() {
 
 # try_configure PRESET: prints what the build lacks, and fails, if CMake cannot configure it.
 try_configure() {
-  local log=$rollcall_root/build/$1.configure.log tool lacking=()
-  for tool in cmake:cmake ninja:ninja-build "${CXX:-g++}:g++"; do
-    command -v "${tool%%[ :]*}" >/dev/null || lacking+=("${tool%:*} (Debian: ${tool##*:})")
-  done
-  if [ "${#lacking[@]}" -gt 0 ]; then
-    printf '  missing: %s\n' "${lacking[@]}"
-    echo "With these, CMake can tell which libraries are missing; scripts/packages.txt lists them all."
+  local log=$rollcall_root/build/$1.configure.log
+  if ! command -v ninja >/dev/null; then
+    echo "  missing: ninja (Debian: ninja-build)"
+    echo "With it, CMake can tell which libraries are missing; scripts/packages.txt lists them all."
     return 1
   fi
   mkdir -p "$rollcall_root/build"
@@ -122,6 +124,7 @@ try_configure() {
 # configure_preset PRESET: CMake decides whether anything is missing, and only then is apt asked.
 configure_preset() {
   local problem
+  "$rollcall_root/scripts/toolchain" || exit
   problem=$(try_configure "$1") && return
   if [ -n "$(missing_in build)" ] && can_install; then
     install_packages build

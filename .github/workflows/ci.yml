@@ -30,18 +30,16 @@ jobs:
           apt-get install --yes --no-install-recommends ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
-      # The container has no micromamba, with which scripts/languages would fetch these.
-      - &go
-        uses: actions/setup-go@v5
-        with: {go-version: "1.26", cache: false}
-      - &staticcheck
-        run: go install honnef.co/go/tools/cmd/staticcheck@2026.1
+      # With it, the scripts fetch GCC 16, CMake 4.4 and Go.
+      - &micromamba
+        uses: mamba-org/setup-micromamba@v2
+        with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       - &node
         uses: actions/setup-node@v4
-        with: {node-version: 20}
+        with: {node-version: 26}
       - run: .ci/run
 
-  # The other steps of scripts/release need micromamba or take hours. Run them before you publish these files.
+  # The other steps of scripts/release take hours. Run them before you publish these files.
   artefacts:
     if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
     needs: test
@@ -55,8 +53,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # the upgrade starts from earlier commits
-      - *go
-      - *staticcheck
+      - *micromamba
       - *node
       - run: scripts/release build package debian11 debian12 debian13 mixed upgrade
       - uses: actions/upload-artifact@v4

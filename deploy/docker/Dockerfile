@@ -12,13 +12,18 @@ RUN apt-get update \
 FROM debian:bookworm-slim AS program
 WORKDIR /src
 # By itself, so that a change of the source installs nothing again.
-COPY scripts/lib.sh scripts/packages.txt scripts/setup scripts/
-RUN scripts/setup --build && rm -rf /var/lib/apt/lists/*
+# With micromamba, scripts/setup fetches GCC 16 and CMake 4.4, which Debian lacks.
+COPY --from=docker.io/mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY scripts/conda_tools scripts/lib.sh scripts/packages.txt scripts/setup scripts/toolchain scripts/
+RUN apt-get update \
+ && apt-get install --yes --no-install-recommends ca-certificates \
+ && scripts/setup --build \
+ && rm -rf /var/lib/apt/lists/*
 COPY . .
 # For `rollcall --version`, because .git is not copied.
 ARG COMMIT=unknown
-RUN cmake --preset release -DROLLCALL_COMMIT="$COMMIT" \
- && bash -c '. scripts/lib.sh && compile release --target rollcall' \
+RUN bash -c '. scripts/lib.sh && cmake --preset release -DROLLCALL_COMMIT="$COMMIT" \
+             && compile release --target rollcall' \
  && install -D --strip build/release/rollcall /out/rollcall
 
 FROM system AS rollcall

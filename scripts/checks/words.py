@@ -21,9 +21,8 @@ PURE_WORDS = [
 ]
 # In code everywhere.
 CODE_WORDS = [
-    (r"\bco_(await|yield|return)\b", "no coroutines: g++ 12.2 destroys temporaries twice"),
     (r"(?<!static_)(?<![\w.])assert\s*\(", "use ROLLCALL_CHECK"),
-    (r"^\s*#\s*include\s*<(format|cassert)>", "not available to us, or not used"),
+    (r"^\s*#\s*include\s*<cassert>", "use ROLLCALL_CHECK"),
 ]
 # Where the world is real (sockets, processes) a test or a client may look again and again until a
 # deadline. Where time is virtual, and on the protocol's own threads, nobody sleeps.

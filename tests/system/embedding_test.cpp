@@ -42,7 +42,7 @@ TEST_P(EmbeddingTest, GivesOneErrorBelowCxx23) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Compilers, EmbeddingTest, testing::Values("g++", "clang++-19"),
+INSTANTIATE_TEST_SUITE_P(Compilers, EmbeddingTest, testing::Values("g++", "clang++-22"),
                          [](const auto& instance) {
                            return instance.param == "g++" ? "gcc" : "clang";
                          });
