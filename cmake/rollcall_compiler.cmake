@@ -16,6 +16,19 @@ add_compile_options(-fPIC -fno-semantic-interposition)
 # Arm would fuse multiplications with additions and round differently, so a seed would be another run there.
 add_compile_options(-ffp-contract=off)
 
+# A libstdc++ that was built for an old glibc, such as conda-forge's, times the waits on a condition variable by
+# the wall clock. If that is set back by an hour, a wait for the end of a lease would take an hour longer.
+try_compile(rollcall_waits_by_wall_clock SOURCE_FROM_CONTENT clockwait.cpp
+  "#include <pthread.h>
+   #include <version>
+   #ifdef _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT
+   #error it uses the monotonic clock already
+   #endif
+   int main() { return sizeof(&pthread_cond_clockwait); }" NO_CACHE)
+if(rollcall_waits_by_wall_clock)
+  add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+endif()
+
 # --- warnings ----------------------------------------------------------------------------------
 add_library(rollcall_warnings INTERFACE)
 target_compile_options(rollcall_warnings INTERFACE

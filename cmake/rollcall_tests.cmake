@@ -240,6 +240,7 @@ if(ROLLCALL_TESTS)
   rollcall_program_test(stale_agent process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(teams process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(token_traffic process ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(wall_clock process-library ${ROLLCALL_PROCESS_SECONDS_MAX})
   rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(install packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX})
   rollcall_program_test(install_from_git packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX}
