@@ -109,10 +109,9 @@ terminal::Outcome<terminal::ExitCode> run_lookup(const ServiceOptions& options) 
   if (std::ranges::all_of(answer->instances, is_hidden)) {
     return std::unexpected(nobody(options, answer->instances));
   }
-  terminal::Table table =
-      options.wants_all
-          ? terminal::Table({{"ID"}, {"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}})
-          : terminal::Table({{"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}});
+  std::vector<terminal::Column> columns{{"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}};
+  if (options.wants_all) columns.insert(columns.begin(), {.title = "ID"});
+  terminal::Table table(std::move(columns));
   for (const api::Instance& one : answer->instances) {
     if (is_hidden(one)) continue;
     const bool is_suspected = one.state == MemberState::suspect;
