@@ -223,9 +223,8 @@ TEST_F(GroupsTest, ThreeBeginALogTogether) {
   };
   const Agent a = start(waiting("a"_host, {}));
   const Agent b = start(waiting("b"_host, a.address()));
-  EXPECT_TRUE(io::eventually([&] {
-    return a.groups()->status().trouble.find("2 are here") != std::string::npos;
-  })) << a.groups()->status().trouble;
+  EXPECT_TRUE(io::eventually([&] { return a.groups()->status().trouble.contains("2 are here"); }))
+      << a.groups()->status().trouble;
   EXPECT_EQ(a.groups()->leader().error().code, ErrorCode::no_quorum);
 
   const Agent c = start(waiting("c"_host, b.address()));
