@@ -31,7 +31,7 @@ packages_in() {
   done | while read -r first other; do
     if [ -z "$other" ] || apt-cache show "$first" 2>/dev/null | grep '^Version:' >/dev/null; then
       echo "$first"
-    else
+    elif [ "$other" != none ]; then
       echo "$other"
     fi
   done
