@@ -85,6 +85,17 @@ install_packages() {
     die "apt cannot install these packages without removing others, or for the reason above: ${missing[*]}"
 }
 
+# install_tools SECTION…: install_packages and scripts/toolchain, side by side.
+install_tools() {
+  local fetcher
+  # Without micromamba it can only refuse, and nothing should be installed before that.
+  command -v micromamba >/dev/null || "$rollcall_root/scripts/toolchain" || exit
+  "$rollcall_root/scripts/toolchain" &
+  fetcher=$!
+  install_packages "$@"
+  wait "$fetcher" || exit
+}
+
 # without_services COMMAND…: packages that it installs start nothing. Tests start the servers that they
 # need themselves, and this machine's owner did not ask for any.
 without_services() {
@@ -124,6 +135,7 @@ try_configure() {
 # configure_preset PRESET: CMake decides whether anything is missing, and only then is apt asked.
 configure_preset() {
   local problem
+  if ! command -v ninja >/dev/null && can_install; then install_tools build; fi
   "$rollcall_root/scripts/toolchain" || exit
   problem=$(try_configure "$1") && return
   if [ -n "$(missing_in build)" ] && can_install; then
