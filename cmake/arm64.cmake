@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Toolchain file of the presets arm64 and arm64-test: Debian's cross compiler, with the libraries that
-# scripts/sysroot unpacks. What the build has to run, it runs under qemu-user.
+# Toolchain file of the presets arm64 and arm64-test: the cross compiler and the libraries that
+# scripts/sysroot fetches. What the build has to run, it runs under qemu-user.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
