@@ -47,10 +47,16 @@ class NodeCollector {
   }
   bool on_object_begin(Code&) { return open(api::JsonNode::Object()); }
   bool on_object_end(std::size_t, Code& code) { return !has_a_name_twice(close()) || stop(code); }
+#pragma GCC diagnostic push
+#ifndef __clang__
+// g++ warns of a name in the parser's buffer for escapes, but the text has none.
+#pragma GCC diagnostic ignored "-Wdangling-pointer"
+#endif
   bool on_key(Text name, std::size_t, Code&) {
     name_ = name;
     return true;
   }
+#pragma GCC diagnostic pop
   bool on_string(Text text, std::size_t, Code&) { return add(std::string_view(text)); }
   bool on_int64(std::int64_t number, Text text, Code& code) {
     return text.starts_with('-') ? stop(code) : add(static_cast<std::uint64_t>(number));
