@@ -8,10 +8,19 @@ import unittest
 
 from rig import Rig
 
+# It calls the C functions, because the Python package does not wait on a condition variable here.
+# News from the agent ends a wait too, so one wait would prove nothing.
 LEADER = """
-import rollcall
-with rollcall.Client() as cluster, cluster.lead("scheduler") as lease:
-    print("lost:", lease.wait_lost(0.1), flush=True)
+import ctypes, os
+library = ctypes.CDLL(os.environ["ROLLCALL_LIBRARY"])
+client, candidate, token = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_uint64()
+assert not library.rollcall_client_create(None, ctypes.byref(client))
+assert not library.rollcall_lead(client, b"scheduler", None, None, ctypes.byref(candidate))
+for timeout_ms in [-1] + [5] * 200:
+    library.rollcall_candidate_wait(candidate, ctypes.c_int64(timeout_ms), ctypes.byref(token))
+print("leads:", token.value != 0, flush=True)
+library.rollcall_candidate_free(candidate)
+library.rollcall_free(client)
 """
 
 
@@ -25,5 +34,5 @@ class WallClock(unittest.TestCase):
 
         leader = machine.run("env", f"LD_PRELOAD={library}", sys.executable, "-c", LEADER)
 
-        leader.says("lost: False")
+        leader.says("leads: True")
         self.assertEqual(leader.wait(), 0, leader.said())
