@@ -24,8 +24,10 @@ function(rollcall_c_library target)
 endfunction()
 
 rollcall_c_library(rollcall_shared sodium sqlite3 nghttp2 OpenSSL::SSL)
-if(ROLLCALL_LEAN)
-  # The packaged library runs where the system's libstdc++ is older than the compiler's.
+# The system's libstdc++ may be older than the compiler's, and a host such as Python may have loaded it already.
+try_compile(rollcall_has_static_libstdcxx SOURCE_FROM_CONTENT static_libstdcxx.cpp "int main() {}"
+            LINK_OPTIONS -static-libstdc++ NO_CACHE)
+if(rollcall_has_static_libstdcxx AND NOT ROLLCALL_SANITIZE)
   target_link_options(rollcall_shared PRIVATE -static-libstdc++)
 endif()
 add_library(rollcall::c ALIAS rollcall_shared)
