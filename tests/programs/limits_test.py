@@ -31,8 +31,14 @@ class LimitsTest(unittest.TestCase):
         return machine.run(sys.executable, "-u", "-c", PRELUDE + textwrap.dedent(code))
 
     def start_command(self, words, threads_max):
+        # The other user cannot enter the build folder, where a fetched compiler's libstdc++ is too.
+        libstdcxx = subprocess.check_output(["g++", "-print-file-name=libstdc++.so"], text=True)
+        libraries = os.path.dirname(os.path.realpath(libstdcxx.strip()))
         return self.start(f"""
             program = os.open({PROGRAM!r}, os.O_RDONLY)
+            libraries = os.open({libraries!r}, os.O_RDONLY)
+            os.set_inheritable(libraries, True)
+            os.environ["LD_LIBRARY_PATH"] = f"/proc/self/fd/{{libraries}}"
             os.chdir("/")
             become_only_process_of_user()
             with threads_at_most({threads_max}):
