@@ -67,15 +67,17 @@ def eventually(what: str, condition: Callable[[], Any], seconds: float = PATIENC
         time.sleep(0.2)
 
 
-def libraries(program: str) -> list[str]:
-    lines = subprocess.run(["ldd", program], check=True, capture_output=True, text=True).stdout
-    return [word for line in lines.splitlines() for word in line.split() if word.startswith("/")]
-
-
 def copy_into(root: pathlib.Path, file: str) -> None:
     target = root / file.lstrip("/")
     target.parent.mkdir(parents=True, exist_ok=True)
     shutil.copy(file, target)
+
+
+def copy_libraries(root: pathlib.Path, program: str) -> None:
+    """Copies the loader's cache too, because a GCC outside /usr has its libraries found by that."""
+    words = subprocess.run(["ldd", program], check=True, capture_output=True, text=True).stdout
+    for file in ["/etc/ld.so.cache", *(word for word in words.split() if word.startswith("/"))]:
+        copy_into(root, file)
 
 
 class Engine:
@@ -98,8 +100,8 @@ class Engine:
         system, built = self.place / "system", self.place / "program"
         for tool in TOOLS:
             copy_into(system, tool)
-        for file in {one for name in [*TOOLS, str(program)] for one in libraries(name)}:
-            copy_into(system, file)
+        for name in [*TOOLS, str(program)]:
+            copy_libraries(system, name)
         later = run("ldconfig", "-p")
         for line in later.splitlines():
             if any(f"{name} (" in line for name in LOADED_LATER) and "x86-64" in line:

@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 from typing import Any
 
-from box import SOURCE, TOOLS, copy_into, libraries, run
+from box import SOURCE, TOOLS, copy_libraries, run
 
 PYTHON = "/usr/bin/python3"
 PATH = "PATH=/usr/local/bin:/usr/bin:/bin"
@@ -36,8 +36,7 @@ def add(root: pathlib.Path, file: str | pathlib.Path, target: str) -> None:
     copy.parent.mkdir(parents=True, exist_ok=True)
     shutil.copy(file, copy)
     if subprocess.run(["ldd", file], check=False, capture_output=True).returncode == 0:
-        for library in libraries(str(file)):
-            copy_into(root, library)
+        copy_libraries(root, str(file))
 
 
 def add_python(root: pathlib.Path, library: pathlib.Path) -> None:
