@@ -39,7 +39,8 @@ set(CPACK_COMPONENTS_ALL rollcall library shared python lab)
 set(CPACK_COMPONENTS_GROUPING IGNORE)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_RELEASE 1)
-set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+set(CPACK_DEBIAN_ROLLCALL_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+set(CPACK_DEBIAN_PYTHON_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_NAME rollcall)
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_SECTION net)
@@ -77,7 +78,11 @@ and for pkg-config. A program can be a member, or use the local agent.")
 set(CPACK_DEBIAN_SHARED_PACKAGE_NAME librollcall1)
 set(CPACK_DEBIAN_SHARED_PACKAGE_SECTION libs)
 set(CPACK_DEBIAN_SHARED_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_SHARED_PACKAGE_CONTROL_EXTRA "${deploy}/shared/shlibs" "${deploy}/shared/triggers")
+# These get their permissions here, because CPack's strict ones make triggers executable.
+foreach(name IN ITEMS shlibs triggers)
+  configure_file("${deploy}/shared/${name}" "debian-shared/${name}" COPYONLY NO_SOURCE_PERMISSIONS)
+  list(APPEND CPACK_DEBIAN_SHARED_PACKAGE_CONTROL_EXTRA "${PROJECT_BINARY_DIR}/debian-shared/${name}")
+endforeach()
 set(CPACK_COMPONENT_SHARED_DESCRIPTION
     "shared library for programs in a rollcall cluster
 The C interface to members, events, services, groups and leader election.
