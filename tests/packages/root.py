@@ -3,11 +3,12 @@
 """A small Debian, made of the files that this machine's own packages installed.
 
 It has the essential packages, and those that are asked for, with all that these depend on. dpkg
-works in it, and knows no other package. Nothing is downloaded.
+works in it, and knows no other package. The compiler's libstdc++ is added. Nothing is downloaded.
 """
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 from collections.abc import Iterator
 
@@ -90,7 +91,16 @@ def make(root: pathlib.Path, names: list[str]) -> None:
         (root / "etc" / name).write_text(master.read_text())
     with (root / "etc/passwd").open("a") as accounts:
         accounts.write(ACCOUNTS)
+    add_libstdcxx(root)
     subprocess.run(["chroot", root, "ldconfig"], check=True)
+
+
+def add_libstdcxx(root: pathlib.Path) -> None:
+    """A release's programs contain it. Other builds need the compiler's, which Debian lacks."""
+    found = subprocess.check_output(["g++", "-print-file-name=libstdc++.so"], text=True)
+    folder = root / "usr/local/lib"
+    folder.mkdir(parents=True, exist_ok=True)
+    shutil.copy(os.path.realpath(found.strip()), folder)
 
 
 def copy(root: pathlib.Path, paths: set[str]) -> None:
