@@ -71,7 +71,8 @@ class Installing(InstallCase):
             cp usr/share/doc/librollcall-dev/examples/leader.c .
             cc leader.c $(pkg-config --cflags --libs rollcall-c)
             ./a.out 2>&1 | grep usage
-            echo 'project(app C)
+            echo 'cmake_minimum_required(VERSION 4.4)
+                  project(app C)
                   find_package(rollcall REQUIRED)
                   add_executable(app leader.c)
                   target_link_libraries(app rollcall::c)' >CMakeLists.txt
