@@ -116,6 +116,10 @@ if(ROLLCALL_PROGRAMS)
   # Logging is compiled into the one file that uses it; the shared libraries would be loaded whole.
   add_library(rollcall_log INTERFACE)
   target_compile_definitions(rollcall_log INTERFACE SPDLOG_FMT_EXTERNAL FMT_HEADER_ONLY)
+  # clang 22 rejects the format strings within fmt 10, Debian 13's. Other builds still check ours when they compile.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND fmt_VERSION MATCHES "^10\\.")
+    target_compile_definitions(rollcall_log INTERFACE "FMT_CONSTEVAL=")
+  endif()
   rollcall_find_package(CLI11 2.1 libcli11-dev)
   rollcall_find_library(z zlib.h zlib1g-dev)
   rollcall_find_library(re2 re2/re2.h libre2-dev)
