@@ -11,7 +11,6 @@ rollcall's successor is on each surviving host in turn. A peer's is beside a sur
 is its best case. The peers have the shortest lease that their default settings grant.
 """
 import argparse
-import json
 import random
 import sys
 import time
@@ -92,6 +91,3 @@ def measure(options: argparse.Namespace) -> None:
                 try_system(subject, system, options.deaths, options.ttl)
             else:
                 try_system(subject, system, options.peer_deaths, system.SHORTEST_TTL)
-            if isinstance(system, systems.Etcd):
-                print(json.dumps({"figure": "leases-version", "subject": subject, "unit": "",
-                                  "value": system.version()}), flush=True)

@@ -145,10 +145,6 @@ class Etcd(System):
             "--pre-vote",  # the default from etcd 3.5 on
         ] for host, url in urls.items()}
 
-    def version(self) -> str:
-        with self.voters[0].entered():
-            return str(_ask(f"{self.voters[0].address}:2379", "GET", "/version")["etcdserver"])
-
     def _leads(self, host: Host) -> bool | None:
         _ask(f"{host.address}:2379", "POST", "/v3/kv/range", '{"key":"Lw=="}')
         status = _ask(f"{host.address}:2379", "POST", "/v3/maintenance/status", "{}")
