@@ -12,7 +12,7 @@ namespace rollcall::lab {
 /// charged to the datagrams of that run, 2.45 sent and as many received. To be set anew when the
 /// figure there is.
 struct IdleAgent {
-  double processor_share = 0.0009;
+  double processor_share = 0.0005;
   double datagrams_per_second = 4.9;
 };
 inline constexpr IdleAgent idle_agent{};
