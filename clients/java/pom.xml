@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>rollcall</groupId>
   <artifactId>rollcall-client</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>rollcall</name>
   <description>Elections, locks, shards and service discovery through rollcall agents</description>
   <licenses>
