@@ -6,7 +6,7 @@
 cmake_minimum_required(VERSION 4.4)
 project(rollcall LANGUAGES CXX DESCRIPTION "Membership and failure detection")
 # Not by project(): that makes it the version of a parent project, too, if it has none.
-set(PROJECT_VERSION 0.4.0)
+set(PROJECT_VERSION 0.5.0)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(rollcall_options)

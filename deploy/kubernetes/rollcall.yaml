@@ -116,7 +116,7 @@ spec:
               app: rollcall
       containers:
         - name: rollcall
-          image: rollcall:0.4.0
+          image: rollcall:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - agent

@@ -29,7 +29,7 @@ spec:
             - {name: rollcall-socket, mountPath: /run/rollcall, readOnly: true}
       initContainers:
         - name: rollcall
-          image: rollcall:0.4.0
+          image: rollcall:0.5.0
           # This makes it a sidecar, which starts before the application and stops after it.
           restartPolicy: Always
           args: [agent, --join=rollcall, --vote=never, --http-socket=/run/rollcall/http.sock]

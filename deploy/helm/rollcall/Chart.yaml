@@ -3,6 +3,6 @@
 apiVersion: v2
 name: rollcall
 description: Cluster membership, failure detection, service discovery and leader election
-version: 0.4.0
-appVersion: 0.4.0
+version: 0.5.0
+appVersion: 0.5.0
 kubeVersion: ">=1.27.0-0"
