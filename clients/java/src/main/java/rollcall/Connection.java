@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -38,9 +39,12 @@ import javax.net.ssl.SSLSocketFactory;
 final class Connection {
   private static final int HEAD_LINE_BYTES_MAX = 16 << 10;
 
-  private String abortReason;
-  private Future<InetAddress[]> resolution;
-  private SocketChannel channel;
+  // An abort sets the reason and then reads the other two. The connecting thread does the reverse,
+  // so at least one of them sees what the other has set.
+  private final AtomicReference<String> abortReason = new AtomicReference<>();
+  private volatile Future<InetAddress[]> resolution;
+  private volatile SocketChannel channel;
+
   private InputStream in;
   private OutputStream out;
   private boolean isChunked;
@@ -52,8 +56,8 @@ final class Connection {
   private long bytesLeft;
 
   /** Ends whatever the connection is waiting for. The first reason stays. */
-  synchronized void abort(String reason) {
-    abortReason = abortReason == null ? reason : abortReason;
+  void abort(String reason) {
+    abortReason.compareAndSet(null, reason);
     if (resolution != null) {
       resolution.cancel(false);
     }
@@ -66,8 +70,8 @@ final class Connection {
     }
   }
 
-  synchronized String abortReason() {
-    return abortReason;
+  String abortReason() {
+    return abortReason.get();
   }
 
   boolean isConnected() {
@@ -116,11 +120,9 @@ final class Connection {
   }
 
   private void connect(SocketChannel opened, SocketAddress target) throws IOException {
-    synchronized (this) {
-      channel = opened;
-      if (abortReason != null) {
-        opened.close();
-      }
+    channel = opened;
+    if (abortReason() != null) {
+      opened.close();
     }
     try {
       opened.connect(target);
@@ -133,11 +135,9 @@ final class Connection {
   /** Uses another thread, because nothing can abort the resolver. */
   private InetAddress[] resolve(String host, Executor resolver) throws IOException {
     var task = new FutureTask<>(() -> InetAddress.getAllByName(host));
-    synchronized (this) {
-      resolution = task;
-      if (abortReason != null) {
-        task.cancel(false);
-      }
+    resolution = task;
+    if (abortReason() != null) {
+      task.cancel(false);
     }
     resolver.execute(task);
     try {

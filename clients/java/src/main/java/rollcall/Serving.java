@@ -5,6 +5,8 @@ package rollcall;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** A registered instance of a service. It has one thread, which does not keep the JVM alive. */
 public final class Serving implements AutoCloseable {
@@ -29,6 +31,8 @@ public final class Serving implements AutoCloseable {
   private final String body;
   private final long interval;
   private final String id;
+  /** Makes a second close wait for the request of the first. */
+  private final Lock closeLock = new ReentrantLock();
   private volatile Registration registration;
 
   Serving(Session session, Service service) throws InterruptedException {
@@ -47,8 +51,17 @@ public final class Serving implements AutoCloseable {
 
   /** Deregisters the instance. */
   @Override
-  public synchronized void close() {
-    closing.complete(null);
+  public void close() {
+    closeLock.lock();
+    try {
+      closing.complete(null);
+      deregister();
+    } finally {
+      closeLock.unlock();
+    }
+  }
+
+  private void deregister() {
     Registration last = registration;
     boolean wasInterrupted = Thread.interrupted();
     try {

@@ -28,6 +28,7 @@ public final class Watch<T> implements AutoCloseable {
 
   private final Feed feed;
   private final Decoder<T> decoder;
+  private final Signal changed = new Signal();
   private T latest;
   private boolean isNew;
   private Supplier<RollcallException> end;
@@ -44,12 +45,8 @@ public final class Watch<T> implements AutoCloseable {
    *
    * @throws RollcallException if the watch is refused or closed
    */
-  public synchronized T next() throws InterruptedException {
-    while (!isNew && end == null) {
-      wait();
-    }
-    isNew = false;
-    return current();
+  public T next() throws InterruptedException {
+    return changed.await(this::pollNew);
   }
 
   /**
@@ -57,14 +54,8 @@ public final class Watch<T> implements AutoCloseable {
    *
    * @throws RollcallException if the watch is refused or closed
    */
-  public synchronized T current() throws InterruptedException {
-    while (latest == null && end == null) {
-      wait();
-    }
-    if (end != null) {
-      throw end.get();
-    }
-    return latest;
+  public T current() throws InterruptedException {
+    return changed.await(this::pollLatest);
   }
 
   /** Ends the watch, and any wait for it. */
@@ -77,8 +68,8 @@ public final class Watch<T> implements AutoCloseable {
     feed.remove(this);
     synchronized (this) {
       end = end == null ? reason : end;
-      notifyAll();
     }
+    changed.raise();
   }
 
   void onEvent(Event event) {
@@ -88,6 +79,22 @@ public final class Watch<T> implements AutoCloseable {
   private synchronized void publish(T state) {
     latest = state;
     isNew = true;
-    notifyAll();
+    changed.raise();
+  }
+
+  /** Gives null until there is a state. */
+  private synchronized T pollLatest() {
+    if (end != null) {
+      throw end.get();
+    }
+    return latest;
+  }
+
+  /** Gives each state at most once, and otherwise null. */
+  private synchronized T pollNew() {
+    T state = pollLatest();
+    boolean wasNew = isNew;
+    isNew = false;
+    return wasNew ? state : null;
   }
 }

@@ -12,14 +12,38 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** The named pipe that tells the agent that this process lives. */
 final class WitnessPipe {
+  /** Guards the fields. It is not a monitor, because it is held during I/O. */
+  private final Lock lock = new ReentrantLock();
   private FileChannel channel;
   private boolean isClosed;
 
   /** Replaces the previous pipe, and writes the byte that the agent expects. */
-  synchronized void open(String socket, String name) throws IOException {
+  void open(String socket, String name) throws IOException {
+    lock.lock();
+    try {
+      replace(socket, name);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The thread must not be interrupted, or the pipe is closed without its byte. */
+  void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      retire();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void replace(String socket, String name) throws IOException {
     if (isClosed) {
       throw new ClosedChannelException();
     }
@@ -32,12 +56,6 @@ final class WitnessPipe {
     // Opening it only for writing would wait for a reader.
     channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, noLink);
     channel.write(ByteBuffer.allocate(1));
-  }
-
-  /** The thread must not be interrupted, or the pipe is closed without its byte. */
-  synchronized void close() {
-    isClosed = true;
-    retire();
   }
 
   /** Leaves a byte in the pipe, so that the agent does not take this for the process's end. */
