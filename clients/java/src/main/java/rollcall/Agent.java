@@ -7,10 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.security.cert.CertificateException;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
-import java.util.concurrent.Future;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
@@ -44,7 +43,8 @@ final class Agent {
   private final Threads threads;
   /** Whether any agent of this client has ever answered. */
   private final AtomicBoolean hasReached;
-  private final Deque<Idle> idle = new ArrayDeque<>();
+  /** The newest comes first. A connection belongs to the thread that removes it. */
+  private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
 
   private record Idle(Connection connection, long since) {}
 
@@ -57,9 +57,8 @@ final class Agent {
   }
 
   /** Closes the idle connections. */
-  synchronized void disconnect() {
-    idle.forEach(one -> one.connection().abort("idle"));
-    idle.clear();
+  void disconnect() {
+    trimIdle(0);
   }
 
   /** The decoder throws IllegalArgumentException unless an agent could have sent the answer. */
@@ -85,7 +84,7 @@ final class Agent {
 
   private <T> T ask(Connection connection, Request request, long deadline,
       Function<Reply, T> decoder) throws Failure {
-    Future<?> watchdog = abortAfter(deadline - Moment.ticks(), connection);
+    Timer.Alarm watchdog = abortAfter(deadline - Moment.ticks(), connection);
     int status;
     JsonNode body;
     try {
@@ -94,7 +93,7 @@ final class Agent {
     } catch (IOException error) {
       throw failureOf(connection, error);
     } finally {
-      watchdog.cancel(false);
+      watchdog.cancel();
     }
     try {
       if (status != 200) {
@@ -124,7 +123,7 @@ final class Agent {
         throws Failure {
       this.connection = connection;
       timeout = request.timeout();
-      Future<?> watchdog = abortAfter(timeout, connection);
+      Timer.Alarm watchdog = abortAfter(timeout, connection);
       try {
         String headers = wantsHeartbeats ? "X-Rollcall-Heartbeat: 1s\r\n" : "";
         int status = send(connection, request, headers);
@@ -140,12 +139,12 @@ final class Agent {
       } catch (IOException error) {
         throw failureOf(connection, error);
       } finally {
-        watchdog.cancel(false);
+        watchdog.cancel();
       }
     }
 
     Event next() throws Failure {
-      Future<?> watchdog = abortAfter(hasHeartbeats ? timeout : Moment.NEVER, connection);
+      Timer.Alarm watchdog = abortAfter(hasHeartbeats ? timeout : Moment.NEVER, connection);
       try {
         Event event = read();
         if (event == null) {
@@ -155,7 +154,7 @@ final class Agent {
       } catch (IOException error) {
         throw failureOf(connection, error);
       } finally {
-        watchdog.cancel(false);
+        watchdog.cancel();
       }
     }
 
@@ -175,8 +174,8 @@ final class Agent {
     }
   }
 
-  private Future<?> abortAfter(long nanos, Connection connection) {
-    Future<?> watchdog = threads.schedule(nanos, () -> connection.abort("timed out"));
+  private Timer.Alarm abortAfter(long nanos, Connection connection) {
+    Timer.Alarm watchdog = threads.schedule(nanos, () -> connection.abort("timed out"));
     if (threads.isClosed()) {
       connection.abort("the client is closed");
     }
@@ -198,18 +197,28 @@ final class Agent {
     return Json.parse(Objects.toString(connection.readBody(-1, ANSWER_BYTES_MAX), ""));
   }
 
-  private synchronized Connection takeIdle() {
-    while (!idle.isEmpty() && Moment.ticks() - idle.getLast().since() > IDLE_TIME) {
-      idle.removeLast().connection().abort("idle");
+  private Connection takeIdle() {
+    for (Idle one : idle) {
+      if (Moment.ticks() - one.since() > IDLE_TIME && idle.remove(one)) {
+        one.connection().abort("idle");
+      }
     }
-    return idle.isEmpty() ? null : idle.removeFirst().connection();
+    Idle newest = idle.pollFirst();
+    return newest == null ? null : newest.connection();
   }
 
-  private synchronized void putIdle(Connection connection) {
-    if (connection.isReusable() && idle.size() < IDLE_CONNECTIONS_MAX && !threads.isClosed()) {
+  private void putIdle(Connection connection) {
+    if (connection.isReusable()) {
       idle.addFirst(new Idle(connection, Moment.ticks()));
+      trimIdle(threads.isClosed() ? 0 : IDLE_CONNECTIONS_MAX);
     } else {
       connection.abort("not needed");
+    }
+  }
+
+  private void trimIdle(int countMax) {
+    for (Idle oldest; idle.size() > countMax && (oldest = idle.pollLast()) != null; ) {
+      oldest.connection().abort("idle");
     }
   }
 

@@ -11,9 +11,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,13 +30,14 @@ final class Hold {
   /** Tells an operator which process has a lease. */
   private static final String ID_PREFIX = hostName() + "-" + ProcessHandle.current().pid() + "-";
 
+  final Session session;
   final HoldState state;
   /** Opens when no further call is needed. */
   final CountDownLatch done = new CountDownLatch(1);
 
-  private final Session session;
+  private final Signal changed = new Signal();
   private final Queue<Lease> granted = new ArrayDeque<>(1);
-  private Future<?> timer;
+  private Timer.Alarm timer;
   /** It is in a lane's queue, or has a call open. */
   private boolean isCalling;
   private ObjectNode call;
@@ -64,23 +65,26 @@ final class Hold {
   }
 
   /** Waits for a new lease. It gives null once all are released and no further one will come. */
-  synchronized Lease next() throws InterruptedException {
-    while (granted.isEmpty() && !state.isEnding) {
-      waitOrAbandon();
+  Lease next() throws InterruptedException {
+    awaitOrAbandon(() -> !granted.isEmpty());
+    synchronized (this) {
+      return granted.poll();
     }
-    return granted.poll();
   }
 
   /** Waits until an agent has answered, or all have failed. */
-  synchronized void awaitFirstRound() throws InterruptedException {
-    while (!state.hasAsked && !state.isEnding) {
-      waitOrAbandon();
-    }
+  void awaitFirstRound() throws InterruptedException {
+    awaitOrAbandon(() -> state.hasAsked);
   }
 
-  private void waitOrAbandon() throws InterruptedException {
+  /** Also returns when the hold is ending. */
+  private void awaitOrAbandon(BooleanSupplier isReady) throws InterruptedException {
     try {
-      wait();
+      changed.await(() -> {
+        synchronized (this) {
+          return isReady.getAsBoolean() || state.isEnding ? this : null;
+        }
+      });
     } catch (InterruptedException interrupt) {
       abandon();
       throw interrupt;
@@ -163,14 +167,14 @@ final class Hold {
 
   /** Applies a change to the state, and then does what is due. */
   private synchronized void change(Consumer<Moment> apply) {
-    if (done.getCount() == 0) {
-      return;
-    }
     Moment now = Moment.now();
     state.checkDeadline(now);
     apply.accept(now);
     state.advance(now);
-    notifyAll();
+    changed.raise();
+    if (done.getCount() == 0) {
+      return;
+    }
 
     long delay = isCalling || state.isSilent() ? Moment.NEVER : callOrFinish(now);
     if (!state.running.isEmpty()) {
@@ -183,7 +187,7 @@ final class Hold {
           "shard " + overdue.shard() + " of " + state.terms.group());
     }
     if (timer != null) {
-      timer.cancel(false);
+      timer.cancel();
     }
     timer = delay == Moment.NEVER ? null : session.threads.schedule(delay, () -> change(at -> {}));
   }

@@ -24,7 +24,7 @@ public final class Job implements AutoCloseable {
   private static final ThreadLocal<Job> OWN = new ThreadLocal<>();
 
   /** Has the failure that has ended the job, or null. */
-  final CompletableFuture<Exception> outcome = new CompletableFuture<>();
+  final CompletableFuture<Exception> outcome;
 
   private final Session session;
   private final Terms terms;
@@ -39,6 +39,7 @@ public final class Job implements AutoCloseable {
     this.session = session;
     this.terms = terms;
     this.work = work;
+    outcome = session.threads.callbacks.newFuture();
   }
 
   /** Tells the work to stop, without waiting for it. */
@@ -65,10 +66,14 @@ public final class Job implements AutoCloseable {
     }
   }
 
-  /** Completes when {@link #await} would return, or fails with what that would throw. */
+  /**
+   * Completes when {@link #await} would return, or fails with what that would throw. Its callbacks
+   * run like those of {@link Lease#whenStopping}.
+   */
   public CompletionStage<Void> whenEnded() {
     return outcome.thenComposeAsync(failure -> failure == null
-        ? CompletableFuture.completedStage(null) : CompletableFuture.failedStage(failure));
+        ? CompletableFuture.completedStage(null) : CompletableFuture.failedStage(failure),
+        session.threads.callbacks);
   }
 
   /** Tells the work to stop, and waits until it has returned, unless the work itself calls this. */
@@ -163,7 +168,7 @@ public final class Job implements AutoCloseable {
     long began = Math.max(pause.end(), Moment.ticks());
     Throwable failure = null;
     OWN.set(this);
-    lease.setWorker(Thread.currentThread());
+    Interrupter interrupter = lease.interruptAtStop();
     try {
       if (lease.awaitStop(Duration.ofNanos(began - Moment.ticks()))) {
         return;
@@ -172,8 +177,7 @@ public final class Job implements AutoCloseable {
     } catch (Throwable thrown) {
       failure = lease.isStopping() && isStop(thrown) ? null : thrown;
     } finally {
-      lease.setWorker(null);
-      Thread.interrupted();
+      interrupter.cancel();
     }
     String loss = lease.loss();
     if (loss != null && lastReported.getAndSet(lease.hold) != lease.hold) {

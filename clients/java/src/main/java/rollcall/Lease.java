@@ -18,14 +18,18 @@ public class Lease {
   final Hold hold;
 
   private final Answer.Grant grant;
-  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-  // The hold's monitor guards these.
+  private final Callbacks callbacks;
+  private final CompletableFuture<Void> stopped;
+  /** The hold's monitor guards it. */
   private String loss;
-  private Thread worker;
+  /** Null for a lock, and until a job's work has its thread. */
+  private volatile Interrupter interrupter;
 
   Lease(Hold hold, Answer.Grant grant) {
     this.hold = hold;
     this.grant = grant;
+    callbacks = hold.session.threads.callbacks;
+    stopped = callbacks.newFuture();
   }
 
   /**
@@ -60,13 +64,11 @@ public class Lease {
    * the interrupt that says so, and the work can then save its state.
    */
   public boolean isStopping() {
-    synchronized (hold) {
-      boolean isStopping = loss() != null || stopped.isDone();
-      if (isStopping && worker == Thread.currentThread()) {
-        Thread.interrupted();
-      }
-      return isStopping;
+    boolean isStopping = loss() != null || stopped.isDone();
+    if (isStopping && interrupter != null) {
+      interrupter.cancel();
     }
+    return isStopping;
   }
 
   /** Waits up to this long, and then gives {@link #isStopping}. */
@@ -83,10 +85,13 @@ public class Lease {
     return isStopping();
   }
 
-  /** Completes when the work should return, and also at the release. */
+  /**
+   * Completes when the work should return, and also at the release. It does so on a thread of the
+   * client, where a callback may block. Asynchronous stages that name no executor run there too.
+   */
   public CompletionStage<Void> whenStopping() {
     // The user's callbacks must not run within the hold's monitor.
-    return stopped.thenRunAsync(() -> {});
+    return stopped.thenRunAsync(() -> {}, callbacks);
   }
 
   /**
@@ -107,16 +112,15 @@ public class Lease {
     }
   }
 
-  /** Names the thread that a stop interrupts, or null. */
-  void setWorker(Thread thread) {
-    synchronized (hold) {
-      worker = thread;
-    }
+  /** Lets a stop interrupt the calling thread, until that cancels the result. */
+  Interrupter interruptAtStop() {
+    interrupter = new Interrupter();
+    return interrupter;
   }
 
   void stop() {
-    if (stopped.complete(null) && worker != null) {
-      worker.interrupt();
+    if (stopped.complete(null) && interrupter != null) {
+      interrupter.interruptFrom(callbacks);
     }
   }
 

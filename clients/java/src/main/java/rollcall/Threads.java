@@ -3,32 +3,35 @@
 
 package rollcall;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A client's own threads. They are daemons, and end when they have been idle for a while. */
+/**
+ * A client's own threads. They are daemons, and end when they have been idle for a while.
+ *
+ * <p>No thread may wait while it holds a monitor (see {@link Signal}), but it may hand over a task
+ * here. The JDK's executors would not allow that, because they park on their locks. If the next in
+ * line for such a lock is a virtual thread that gets no carrier, all others wait for ever.
+ */
 final class Threads implements Executor {
-  private static final long IDLE_SECONDS = 15;
+  static final long IDLE_TIME = 15 * Moment.SECOND;
 
-  private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
-      1, Threads::daemon, new ThreadPoolExecutor.DiscardPolicy());
-  private final ThreadPoolExecutor pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE,
-      IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads::daemon,
-      new ThreadPoolExecutor.DiscardPolicy());
+  private final Timer timer = new Timer();
+  /** For all that the user's code can delay. */
+  final Callbacks callbacks = new Callbacks(timer);
 
-  Threads() {
-    timer.setRemoveOnCancelPolicy(true);
-    timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-    timer.allowCoreThreadTimeOut(true);
-  }
+  private final Set<Thread> pool = ConcurrentHashMap.newKeySet();
+  private final SynchronousQueue<Runnable> toIdleThread = new SynchronousQueue<>();
+  private volatile boolean isClosed;
 
-  private static Thread daemon(Runnable task) {
+  /** Throws OutOfMemoryError if the process can have no further thread. */
+  static Thread startDaemon(Runnable task) {
     Thread thread = new Thread(task, "rollcall");
     thread.setDaemon(true);
+    thread.start();
     return thread;
   }
 
@@ -36,7 +39,9 @@ final class Threads implements Executor {
   @Override
   public void execute(Runnable task) {
     try {
-      pool.execute(task);
+      if (!isClosed && !toIdleThread.offer(task)) {
+        startDaemon(() -> runFrom(task));
+      }
     } catch (OutOfMemoryError noThread) {
       executeAfter(Moment.RETRY, task);
     }
@@ -46,18 +51,37 @@ final class Threads implements Executor {
     schedule(nanos, () -> execute(task));
   }
 
-  /** For a task that does not block. */
-  Future<?> schedule(long nanos, Runnable task) {
-    return timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+  /** For a task that does not block. It also runs after the close, as timeouts must. */
+  Timer.Alarm schedule(long nanos, Runnable task) {
+    return timer.schedule(nanos, task);
   }
 
   boolean isClosed() {
-    return pool.isShutdown();
+    return isClosed;
   }
 
   /** Interrupts the tasks that run, which closes their connections, and drops all later ones. */
   void close() {
-    pool.shutdownNow();
-    timer.shutdown(); // the timeouts of requests on the user's threads still apply
+    isClosed = true;
+    pool.forEach(Thread::interrupt);
+    timer.endWhenIdle();
+  }
+
+  private void runFrom(Runnable first) {
+    Thread self = Thread.currentThread();
+    pool.add(self);
+    if (isClosed) {
+      self.interrupt(); // the close may have missed this thread
+    }
+    try {
+      for (Runnable task = first; task != null; ) {
+        task.run();
+        task = isClosed ? null : toIdleThread.poll(IDLE_TIME, TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException closed) {
+      // The thread ends.
+    } finally {
+      pool.remove(self);
+    }
   }
 }
