@@ -12,6 +12,11 @@
     <module name="MethodLength">
       <property name="max" value="70"/>
     </module>
+    <module name="RegexpSinglelineJava">
+      <property name="format" value="\bwait\("/>
+      <property name="ignoreComments" value="true"/>
+      <property name="message" value="Object.wait pins a virtual thread; use Signal."/>
+    </module>
     <module name="AvoidStarImport"/>
     <module name="UnusedImports"/>
     <module name="RedundantImport"/>

@@ -7,17 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +36,8 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 final class ClientTest {
+  private static final Duration HANG_TIMEOUT = Duration.ofSeconds(20);
+
   private final Client client = new Client();
 
   @AfterEach
@@ -122,10 +131,14 @@ final class ClientTest {
 
   @Test
   void failedSaveInAShutdownHookIsPrinted() throws Exception {
-    Process child = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
-        "-cp", System.getProperty("java.class.path"), FailingSave.class.getName())
-        .redirectErrorStream(true).start();
+    Process child = startJvm(ProcessHandle.current().info().command().orElseThrow(),
+        FailingSave.class);
     assertTrue(new String(child.getInputStream().readAllBytes()).contains("the disk is full"));
+  }
+
+  private static Process startJvm(String java, Class<?> main) throws IOException {
+    return new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp",
+        System.getProperty("java.class.path"), main.getName()).redirectErrorStream(true).start();
   }
 
   static final class FailingSave {
@@ -146,9 +159,136 @@ final class ClientTest {
   @Test
   void workMayCloseItsOwnJob() throws Exception {
     BlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
-    Job job = client.shards("own", 1, lease -> jobs.take().close());
+    var wasInterrupted = new CompletableFuture<Boolean>();
+    Job job = client.shards("own", 1, lease -> {
+      jobs.take().close();
+      wasInterrupted.complete(Thread.interrupted());
+    });
     jobs.add(job);
     job.await();
+    assertTrue(wasInterrupted.get());
+  }
+
+  @Test
+  void workMayCloseItsOwnClient() throws Exception {
+    client.lead("closer", lease -> client.close()).await();
+  }
+
+  @Test
+  void virtualThreadsGiveUpTheirCarrierWhileTheyWait() throws Exception {
+    Process child = startJvm(System.getProperty("rollcall.java21"), VirtualThreads.class);
+    String output = new String(child.getInputStream().readAllBytes());
+    assertEquals(0, child.waitFor(), output);
+  }
+
+  @Test
+  void callbacksNeedNoCommonPoolAndRunAfterTheClose() throws Exception {
+    int size = ForkJoinPool.getCommonPoolParallelism();
+    assertTrue(size > 1, "CompletableFuture does not use a common pool of one thread");
+    var busy = new CountDownLatch(size);
+    var gate = new Semaphore(0);
+    for (int i = 0; i < size; i++) {
+      ForkJoinPool.commonPool().execute(() -> {
+        busy.countDown();
+        gate.acquireUninterruptibly();
+      });
+    }
+    try {
+      busy.await();
+      HeldLock lock = client.lock("callbacks/lock");
+      Job job = client.lead("callbacks/job", lease -> Thread.sleep(Long.MAX_VALUE));
+      CompletionStage<Void> stopping = lock.whenStopping();
+      CompletionStage<Void> ended = job.whenEnded();
+      lock.close();
+      client.close();
+      for (var stage : List.of(stopping, ended, lock.whenStopping(), job.whenEnded())) {
+        BlockingQueue<String> names = new LinkedBlockingQueue<>();
+        stage.thenRun(() -> {}).toCompletableFuture()
+            .thenRunAsync(() -> names.add(Thread.currentThread().getName()));
+        assertEquals("rollcall", names.poll(HANG_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+      }
+    } finally {
+      gate.release(size);
+    }
+  }
+
+  @Test
+  void callbackThatBlocksDelaysNoOther() throws Exception {
+    var running = new CountDownLatch(10);
+    var gate = new Semaphore(0);
+    try (HeldLock lock = client.lock("blocking")) {
+      for (int i = 0; i < 10; i++) {
+        lock.whenStopping().thenRun(() -> {
+          running.countDown();
+          gate.acquireUninterruptibly();
+        });
+      }
+    }
+    boolean haveAllRun = running.await(HANG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    gate.release(10);
+    assertTrue(haveAllRun);
+  }
+
+  /** Like a FileChannel on a disk that stalls, it closes only when its write has returned. */
+  private static final class StalledChannel extends AbstractInterruptibleChannel {
+    final CountDownLatch writing = new CountDownLatch(1);
+    final CountDownLatch closing = new CountDownLatch(1);
+    final CompletableFuture<Void> disk = new CompletableFuture<>();
+
+    void write() throws IOException {
+      begin();
+      writing.countDown();
+      disk.join();
+      end(true);
+    }
+
+    @Override
+    protected void implCloseChannel() {
+      closing.countDown();
+      disk.join();
+    }
+  }
+
+  @Test
+  void interruptThatBlocksDelaysNoOtherLease() throws Exception {
+    var channel = new StalledChannel();
+    var leading = new CountDownLatch(1);
+    try {
+      assertTimeoutPreemptively(HANG_TIMEOUT, () -> {
+        Job stalled = client.shards("stalled", 1, lease -> channel.write());
+        Job other = client.lead("unrelated", lease -> {
+          leading.countDown();
+          Thread.sleep(Long.MAX_VALUE);
+        });
+        channel.writing.await();
+        leading.await();
+        stalled.stop();
+        channel.closing.await();
+        client.lock("meanwhile").close();
+        other.close();
+      });
+    } finally {
+      channel.disk.complete(null);
+    }
+  }
+
+  @Test
+  void noInterruptFollowsOnceTheWorkHasSeenItsStop() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      var started = new CountDownLatch(1);
+      var saved = new CountDownLatch(1);
+      Job job = client.lead("seen/" + i, lease -> {
+        started.countDown();
+        while (!lease.isStopping()) {
+          Thread.onSpinWait();
+        }
+        Thread.sleep(5);
+        saved.countDown();
+      });
+      started.await();
+      job.close();
+      assertEquals(0, saved.getCount());
+    }
   }
 
   @Test
