@@ -8,9 +8,34 @@
 #include "base/leading.hpp"
 #include "client/election/position.hpp"
 #include "protocol/registry/marks.hpp"
+#include "protocol/registry/origin.hpp"
 #include "protocol/registry/rules.hpp"
 
 namespace rollcall::election {
+namespace {
+
+/// Leaves a key that is there already. Returns false if the meta has no room.
+bool add_if_room(registry::MemberSpec& spec, std::string_view key, std::string_view value) {
+  auto at = std::ranges::lower_bound(spec.meta, key, {}, &registry::MetaEntry::key);
+  if (at != spec.meta.end() && at->key == key) return true;
+  at = spec.meta.insert(at, {std::string(key), std::string(value)});
+  if (!registry::problem_with(spec)) return true;
+  spec.meta.erase(at);
+  return false;
+}
+
+/// A candidate's entry has a claim, unless its meta has no room for one.
+bool may_be_candidate(const registry::Record& entry) {
+  if (entry.ttl() == Duration::zero()) return false;
+  registry::MemberSpec spec = entry.decode();
+  std::erase_if(spec.meta, [](const auto& one) { return one.key == registry::origin_meta_key; });
+  constexpr std::size_t claim_bytes_max = 128;
+  return entry.meta(claim_meta_key) ||
+         !add_if_room(spec, claim_meta_key, std::string(claim_bytes_max, 'x'));
+}
+
+}  // namespace
+
 bool is_plain_member(const registry::Record& spec) {
   return !spec.meta(auto_meta_key) && (spec.ttl() == Duration::zero() || spec.meta(claim_meta_key));
 }
@@ -46,24 +71,16 @@ bool is_release_repeated(ErrorCode failure) {
   return failure == ErrorCode::no_quorum || failure == ErrorCode::timeout;
 }
 
-bool would_strip_lease(const registry::Join& join, const registry::Registry& copy) {
-  if (join.member.ttl != Duration::zero()) return false;
-  const registry::Member* const member = copy.find_member({join.group, join.member.id});
-  return member != nullptr && member->spec.meta(claim_meta_key);
-}
-
 void keep_lease(registry::Join& join, const registry::Registry& copy) {
-  if (!would_strip_lease(join, copy)) return;
-  const registry::Record& present = copy.find_member({join.group, join.member.id})->spec;
+  if (join.member.ttl != Duration::zero()) return;
+  const registry::Member* const member = copy.find_member({join.group, join.member.id});
+  if (member == nullptr || !may_be_candidate(member->spec)) return;
+  const registry::Record& present = member->spec;
   join.member.ttl = present.ttl();
-  registry::MemberSpec whole = join.member;
-  for (const std::string_view key : {auto_meta_key, claim_meta_key, ends_with_meta_key}) {
-    const auto value = present.meta(key);
-    const auto at = std::ranges::lower_bound(whole.meta, key, {}, &registry::MetaEntry::key);
-    if (!value || (at != whole.meta.end() && at->key == key)) continue;
-    whole.meta.insert(at, {std::string(key), std::string(*value)});
+  add_if_room(join.member, claim_meta_key, present.meta(claim_meta_key).value_or(""));
+  for (const std::string_view key : {auto_meta_key, ends_with_meta_key}) {
+    if (const auto value = present.meta(key)) add_if_room(join.member, key, *value);
   }
-  if (!registry::problem_with(whole)) join.member = std::move(whole);
 }
 
 bool would_renew_drained(const registry::Join& join, const registry::Registry& copy) {

@@ -51,10 +51,9 @@ class Renewal {
 /// Whether the agent repeats a failed release by itself, because its caller may exit.
 bool is_release_repeated(ErrorCode failure);
 
-/// Whether this join has no ttl, and names an entry that a candidate has made.
-bool would_strip_lease(const registry::Join& join, const registry::Registry& copy);
-/// Gives such a join the entry's ttl, and the candidate's own keys if the meta has room for them.
-/// Without a lease, the entry would outlive its candidate.
+/// If this join has no ttl and names an entry that a candidate has made, gives it the entry's ttl,
+/// and those of the candidate's own keys for which the meta has room. Without a lease, the entry
+/// would outlive its candidate.
 void keep_lease(registry::Join& join, const registry::Registry& copy);
 
 /// Whether this join would renew a lease that is drained.

@@ -26,6 +26,14 @@ class KeptLeaseTest : public testing::Test {
     return registry_.find("web")->leader()->spec.decode();
   }
 
+  static registry::Meta meta_with(std::size_t keys, std::size_t value_bytes = 0) {
+    registry::Meta meta;
+    for (std::size_t i = 0; i < keys; ++i) {
+      meta.push_back({"key-" + std::to_string(100 + i), std::string(value_bytes, 'v')});
+    }
+    return meta;
+  }
+
   registry::MetaEntry mark_{std::string(claim_meta_key), ""};
   registry::Registry registry_{LifeId{1, 1}};
 };
@@ -42,15 +50,31 @@ TEST_F(KeptLeaseTest, StaysWithACandidateThroughEveryChangeOfItsMeta) {
 
 TEST_F(KeptLeaseTest, StaysIfTheMetaIsFull) {
   join(2s, {mark_});
-  registry::Meta full;
-  for (std::size_t i = 0; i < registry::meta_entries_max; ++i) {
-    full.push_back({"key-" + std::to_string(100 + i), ""});
-  }
+  const registry::Meta full = meta_with(registry::meta_entries_max);
 
   const registry::MemberSpec entry = join({}, full);
 
   EXPECT_EQ(entry.ttl, 2s);
   EXPECT_EQ(entry.meta, full);
+}
+
+TEST_F(KeptLeaseTest, StaysAfterAMetaThatHadNoRoomForTheClaim) {
+  join(2s, {mark_});
+
+  for (const registry::Meta& full : {meta_with(registry::meta_entries_max), meta_with(4, 1015)}) {
+    join({}, full);
+    join({}, {{"state", "warm"}});
+
+    EXPECT_EQ(join({}, {{"state", "hot"}}).ttl, 2s);
+  }
+}
+
+TEST_F(KeptLeaseTest, StaysIfTheMetaHasRoomForTheClaimAlone) {
+  join(2s, {{"auto", "off"}, mark_});
+
+  join({}, meta_with(registry::meta_entries_max - 1));
+
+  EXPECT_EQ(join({}, {}).ttl, 2s);
 }
 
 TEST_F(KeptLeaseTest, IsNotKeptForAPlainMemberOrAgainstAGivenTtl) {

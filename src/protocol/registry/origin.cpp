@@ -28,6 +28,11 @@ bool changes_nothing(const MemberSpec& spec, const Record& present) {
   return stored == spec;
 }
 
+/// Only the registry knows which entry a join of `auto` means.
+bool has_timed_origin(const Join& join) {
+  return join.member.ttl > Duration::zero() && join.group != auto_group;
+}
+
 }  // namespace
 
 std::optional<Origin> origin_of(const Record& record) {
@@ -38,11 +43,6 @@ std::optional<Origin> origin_of(const Record& record) {
   return Origin{.joined_at = parse_milliseconds(text.substr(0, first)),
                 .agent = text.substr(first + 1, second - first - 1),
                 .token_name = text.substr(second + 1)};
-}
-
-/// Only the registry knows which entry a join of `auto` means.
-bool has_timed_origin(const Join& join) {
-  return join.member.ttl > Duration::zero() && join.group != auto_group;
 }
 
 void set_origin(Join& join, std::optional<Origin> origin, const Member* present) {

@@ -30,10 +30,6 @@ struct Origin {
 /// Empty if the join came through an older agent, or its meta had no room.
 std::optional<Origin> origin_of(const Record& record);
 
-/// Whether the origin of this join has an agent and a time. These differ each time that it is
-/// repeated, so set_origin() then needs an up-to-date `present`.
-bool has_timed_origin(const Join& join);
-
 /// Replaces any origin that the client has sent. `present` is the entry with the join's id, or
 /// null. A join that changes nothing keeps that entry's origin, so it still makes no view. One that
 /// changes the entry keeps the time.

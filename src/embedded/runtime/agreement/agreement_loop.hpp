@@ -168,6 +168,10 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Only `Consistency::stored` may show registry() while the gate is closed.
   [[nodiscard]] const member::ReadGate& read_gate() const { return front_.gate(); }
+  /// As in member::AgreementFront.
+  [[nodiscard]] bool must_read_before(const registry::Join& join, Instant now) const {
+    return front_.must_read_before(join, now);
+  }
   /// Null while registry() must not be shown.
   [[nodiscard]] const registry::Registry* readable_registry() const {
     return !is_stopped_ && read_gate().is_open() ? &registry() : nullptr;

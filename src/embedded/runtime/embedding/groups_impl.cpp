@@ -140,24 +140,29 @@ void send_renewal(AgreementLoop& loop, election::Renewal renewal, std::string pr
                  });
 }
 
+/// The copy must be up to date if the join may change an entry.
+void submit_join(AgreementLoop& loop, registry::Join join, const std::string& token_name,
+                 Duration timeout, AgreementLoop::OnResult done) {
+  if (election::would_renew_drained(join, loop.registry())) {
+    return done(registry::Result{.status = registry::Status::id_in_use, .group = {}});
+  }
+  election::keep_lease(join, loop.registry());
+  loop.submit_join(std::move(join), token_name, timeout, std::move(done));
+}
+
 /// A join waits for a read if it depends on the entry that has its id, which may have changed by
 /// now.
 void join_when_known(AgreementLoop& loop, registry::Action action, const std::string& token_name,
                      Duration timeout, AgreementLoop::OnResult done) {
   auto& join = std::get<registry::Join>(action);
-  if (!begins_later_version(loop, action) && !election::would_strip_lease(join, loop.registry()) &&
-      !election::would_renew_drained(join, loop.registry()) &&
-      !loop.agreement().must_read_for_origin(join)) {
-    return loop.submit_join(std::move(join), token_name, timeout, std::move(done));
+  if (!begins_later_version(loop, action) && !loop.must_read_before(join, io::current_instant()) &&
+      !election::would_renew_drained(join, loop.registry())) {
+    return submit_join(loop, std::move(join), token_name, timeout, std::move(done));
   }
   submit_after_read(
       loop, timeout, std::move(done),
       [&loop, join = std::move(join), token_name](Duration left, auto answer) mutable {
-        if (election::would_renew_drained(join, loop.registry())) {
-          return answer(registry::Result{.status = registry::Status::id_in_use, .group = {}});
-        }
-        election::keep_lease(join, loop.registry());
-        loop.submit_join(std::move(join), token_name, left, std::move(answer));
+        submit_join(loop, std::move(join), token_name, left, std::move(answer));
       });
 }
 

@@ -34,13 +34,12 @@ registry::Action removal_action(const registry::LeaseName& lease, const Removal&
   return leaves ? registry::release_of(lease) : registry::Evict{cause, {lease}};
 }
 
-/// A worker's join is refused if its id is taken, and a candidate reads before it joins again.
+}  // namespace
+
 bool only_creates(const registry::Join& join) {
   return join.terms.shards > 0 ||
          std::ranges::count(join.member.meta, claim_meta_key, &registry::MetaEntry::key) > 0;
 }
-
-}  // namespace
 
 std::string_view to_text(RequestFailure failure) {
   switch (failure) {
@@ -411,11 +410,6 @@ void Agreement::set_origin(registry::Join& join, std::string_view token_name, In
   const registry::Group* const group = registry().find(join.group);
   const bool repeats = group != nullptr && !only_creates(join);
   registry::set_origin(join, origin, repeats ? group->find(join.member.id) : nullptr);
-}
-
-/// The leader has applied whatever any member has acknowledged.
-bool Agreement::must_read_for_origin(const registry::Join& join) const {
-  return registry::has_timed_origin(join) && !only_creates(join) && !leadership().is_leading;
 }
 
 std::optional<WallTime> Agreement::held_since(const registry::Group& group,

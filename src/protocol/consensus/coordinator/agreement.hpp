@@ -222,8 +222,6 @@ class Agreement {
   /// Adds the origin to a join that this member takes now (registry/origin.hpp). It is left out
   /// beside an older member, which would show it to programs as a key of the meta.
   void set_origin(registry::Join& join, std::string_view token_name, Instant now) const;
-  /// Whether to read() before set_origin(), because this copy may lack the entry that is repeated.
-  [[nodiscard]] bool must_read_for_origin(const registry::Join& join) const;
   /// See MarkKeeper.
   [[nodiscard]] std::optional<WallTime> held_since(const registry::Group& group,
                                                    const registry::Member& member) const;
@@ -249,5 +247,9 @@ class Agreement {
   class State;
   std::unique_ptr<State> state_;
 };
+
+/// Whether this join never changes an entry that has its id. A worker's join is refused if its id
+/// is taken, and a candidate reads before it joins again.
+bool only_creates(const registry::Join& join);
 
 }  // namespace rollcall::consensus

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "protocol/member/log/log_rules.hpp"
+#include "protocol/member/log/status_pacer.hpp"
 #include "protocol/member/mutants.hpp"
 
 namespace rollcall::member {
@@ -69,6 +70,15 @@ std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus
   if (is_log_current_) current_at_ = now - of_log.stale_for;
   stale_guard_.on_status(status(of_log, now).stale_for, now);
   return voter_counts_.on_status(of_log, now, effects);
+}
+
+/// A leader has every acknowledged write, unless it was replaced while it was paused. So it trusts
+/// its copy only while its status is recent, as it is during a run of writes.
+bool AgreementFront::must_read_before(const registry::Join& join, Instant now) const {
+  // Only the registry knows which entry a join of `auto` means.
+  if (consensus::only_creates(join) || join.group == registry::auto_group) return false;
+  const bool is_recent = current_at_ && now - *current_at_ <= 3 * StatusPacer::busy_interval;
+  return !agreement_->leadership().is_leading || !is_recent;
 }
 
 std::optional<consensus::Frame> AgreementFront::refusal_of(const std::string& from,

@@ -88,6 +88,9 @@ class AgreementFront {
   /// Whether reads are answered, and Changed and Reset are published.
   [[nodiscard]] bool is_open() const { return gate_.is_open(); }
   [[nodiscard]] bool is_stale(Instant now) const { return stale_guard_.is_stale(now); }
+  /// Whether read() must come before this join. A join that may change an entry takes the lease
+  /// and the origin from that entry, so this copy must have every acknowledged write.
+  [[nodiscard]] bool must_read_before(const registry::Join& join, Instant now) const;
   /// The last leader that was announced. See also consensus::may_name_leader().
   [[nodiscard]] const std::optional<ClusterLeader>& leader() const { return leader_; }
   /// The life that the last BeginNewLife ends.

@@ -6,6 +6,9 @@
 
 #include <gtest/gtest.h>
 
+#include "base/leading.hpp"
+#include "protocol/member/log/status_pacer.hpp"
+
 namespace rollcall::member {
 namespace {
 
@@ -61,6 +64,31 @@ TEST_F(AgreementFrontTest, AnnouncesThePresentStateAfterItsOwnRead) {
   EXPECT_EQ(front_.leader().value_or(ClusterLeader()).name, "db2");
   EXPECT_FALSE(front_.status(of_log_, {}).unready);
   EXPECT_TRUE(effects_.empty());
+}
+
+TEST_F(AgreementFrontTest, AFollowerReadsBeforeEveryJoinThatMayChangeAnEntry) {
+  hear_leader();
+  confirm_read();
+  registry::Join join{"jobs", {.id = "a"}};
+
+  EXPECT_TRUE(front_.must_read_before(join, {}));
+  join.member.ttl = std::chrono::seconds(2);
+  EXPECT_TRUE(front_.must_read_before(join, {}));
+  join.member.meta = {{std::string(claim_meta_key), ""}};
+  EXPECT_FALSE(front_.must_read_before(join, {}));
+}
+
+TEST_F(AgreementFrontTest, ALeaderReadsBeforeAJoinOnlyIfItMayHaveBeenReplaced) {
+  give(consensus::Leadership{.is_leading = true, .term = 2, .leader = "db1"});
+  const registry::Join join{"jobs", {.id = "a"}};
+  const Duration pause = consensus::Timing().election_timeout;
+
+  EXPECT_FALSE(front_.must_read_before(join, Instant(StatusPacer::busy_interval)));
+  EXPECT_TRUE(front_.must_read_before(join, Instant(pause)));
+
+  of_log_.stale_for = pause;
+  front_.on_status(of_log_, Instant(pause), effects_);
+  EXPECT_TRUE(front_.must_read_before(join, Instant(pause)));
 }
 
 TEST_F(AgreementFrontTest, ALeaderWhoseReplayHasStoppedAnswersNothing) {
