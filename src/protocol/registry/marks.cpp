@@ -4,7 +4,10 @@
 
 #include <charconv>
 #include <string>
+#include <tuple>
+#include <utility>
 
+#include "base/check.hpp"
 #include "base/leading.hpp"
 
 namespace rollcall::registry {
@@ -67,6 +70,33 @@ std::optional<WallTime> time_of_mark(const Registry& registry, MarkKind kind,
   const Member* const found = find_mark(registry, kind, group, member.spec.id());
   if (found == nullptr || marked_incarnation(found->spec) != member.since) return std::nullopt;
   return parse_milliseconds(found->spec.meta(mark_time_key).value_or("")).value_or(WallTime());
+}
+
+std::vector<ByteVector> renumber_with_marks(Registry& registry, const Renumber& renumber,
+                                            std::uint64_t term) {
+  std::vector<std::tuple<MarkKind, MemberName, WallTime>> kept;
+  for (const MarkKind kind : {MarkKind::turn, MarkKind::drain}) {
+    const Group* const marks = registry.find(group_of_marks(kind));
+    if (marks == nullptr) continue;
+    for (const auto& [standing, one] : marks->members()) {
+      if (is_spent_mark(registry, marks->name(), one.spec)) continue;
+      const auto time = parse_milliseconds(one.spec.meta(mark_time_key).value_or(""));
+      kept.emplace_back(kind, target_of_mark(one.spec), time.value_or(WallTime()));
+    }
+  }
+  std::vector<ByteVector> commands;
+  const auto apply = [&](Action action) {
+    commands.push_back(encode(Command{.request = {}, .action = std::move(action)}));
+    const auto applied =
+        registry.apply({.term = term, .index = registry.index() + 1, .command = commands.back()});
+    ROLLCALL_CHECK(applied.has_value());
+  };
+  apply(renumber);
+  for (auto& [kind, target, time] : kept) {
+    target.incarnation = registry.find_member({target.group, target.id})->since;
+    apply(mark(kind, target, time));
+  }
+  return commands;
 }
 
 }  // namespace rollcall::registry

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "base/wall_time.hpp"
 #include "protocol/registry/registry.hpp"
@@ -47,6 +48,11 @@ const Member* find_mark(const Registry& registry, MarkKind kind, std::string_vie
 /// Empty unless this very member has such a mark.
 std::optional<WallTime> time_of_mark(const Registry& registry, MarkKind kind,
                                      std::string_view group, const Member& member);
+
+/// Applies the command at the next index, and then the marks that follow their members to their new
+/// incarnations. Returns all these commands, encoded and in order.
+std::vector<ByteVector> renumber_with_marks(Registry& registry, const Renumber& renumber,
+                                            std::uint64_t term);
 
 inline bool is_drained(const Registry& registry, std::string_view group, const Member& member) {
   return time_of_mark(registry, MarkKind::drain, group, member).has_value();

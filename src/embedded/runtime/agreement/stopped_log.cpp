@@ -11,6 +11,7 @@
 #include "protocol/consensus/replica/log_rank.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/limits.hpp"
+#include "protocol/registry/marks.hpp"
 #include "system/io/process/clock.hpp"
 #include "system/io/process/random_seed.hpp"
 #include "system/os/durable.hpp"
@@ -28,11 +29,8 @@ consensus::LogId draw_log(raft::VoterId voter, std::chrono::seconds since_1970) 
 }
 
 /// That the numbers of `lost` are not given again, as a command.
-ByteVector renumber_after(const consensus::LogId& lost, std::chrono::seconds since_1970) {
-  return registry::encode(
-      {.request = {},
-       .action = registry::Renumber{
-           .floor = registry::renumber_floor(since_1970), .log = lost, .is_led = false}});
+registry::Renumber renumber_after(const consensus::LogId& lost, std::chrono::seconds since_1970) {
+  return {.floor = registry::renumber_floor(since_1970), .log = lost, .is_led = false};
 }
 
 std::vector<Address> addresses_of(const registry::Registry& registry, const std::string& name,
@@ -143,11 +141,14 @@ std::expected<std::filesystem::path, Error> StoppedLog::go_on_alone(
   store.entries = {{.index = raft::next(whole_.last.index),
                     .term = term,
                     .kind = raft::EntryKind::membership,
-                    .payload = raft::encode(alone)},
-                   {.index = raft::advanced(whole_.last.index, 2),
-                    .term = term,
-                    .kind = raft::EntryKind::command,
-                    .payload = renumber_after(old, since_1970)}};
+                    .payload = raft::encode(alone)}};
+  for (ByteVector& command : registry::renumber_with_marks(
+           whole_.registry, renumber_after(old, since_1970), raft::number(term))) {
+    store.entries.push_back({.index = raft::next(store.entries.back().index),
+                             .term = term,
+                             .kind = raft::EntryKind::command,
+                             .payload = std::move(command)});
+  }
   const std::vector<RaftWrite> writes = {std::move(store),
                                          consensus::KeepLog{draw_log(self, since_1970)}};
   if (auto written = raft_store_.write(writes); !written) return std::unexpected(written.error());
@@ -206,14 +207,10 @@ std::expected<void, Error> restore_log(const Backup& backup, const std::filesyst
   if (!registry) return std::unexpected(storage_error("the backup is damaged"));
   registry->set_cluster(agreed_cluster_id(cluster));
   const raft::VoterId self = store->voter();
-  const raft::Position last = {.term = raft::next(raft::Term{registry->term()}),
-                               .index = raft::next(raft::Index{registry->index()})};
-  const ByteVector renumber = renumber_after(backup.head.log, since_1970);
-  if (!registry->apply({.term = raft::number(last.term),
-                        .index = raft::number(last.index),
-                        .command = renumber})) {
-    return std::unexpected(storage_error("the backup is from a later version of rollcall"));
-  }
+  registry::renumber_with_marks(*registry, renumber_after(backup.head.log, since_1970),
+                                registry->term() + 1);
+  const raft::Position last = {.term = raft::Term{registry->term()},
+                               .index = raft::Index{registry->index()}};
   const ByteVector snapshot = registry->snapshot();
   const raft::SnapshotMeta meta{.last = last,
                                 .membership = {.voters = {self},
