@@ -5,8 +5,9 @@
 #include "embedded/runtime/storage/database.hpp"
 #include "process/agreement_cluster.hpp"
 
-/// Data directories that released versions wrote, kept as SQL in tests/data/COMMIT, are taken over
-/// whole. tests/data/write makes them.
+/// The data directories of 0.1.0, kept as SQL, are taken over whole: `three` is a cluster of three
+/// voters that lost power, and `shrunk` the same after two of them were stopped.
+/// tests/programs/released_data_test.py covers the later releases.
 namespace rollcall::test {
 namespace {
 

@@ -29,7 +29,7 @@ class WallClock(unittest.TestCase):
         rig = self.enterContext(Rig())
         [machine] = rig.cluster(1)
         library = rig.directory / "wall_clock.so"
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library,
+        subprocess.run(["cc", "-shared", "-fPIC", "-DAHEAD_SECONDS=3600", "-o", library,
                         pathlib.Path(__file__).with_name("wall_clock.c")], check=True)
 
         leader = machine.run("env", f"LD_PRELOAD={library}", sys.executable, "-c", LEADER)
