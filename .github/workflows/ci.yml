@@ -30,7 +30,7 @@ jobs:
           apt-get install --yes --no-install-recommends ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
-      # With it, the scripts fetch GCC 16, CMake 4.4 and Go.
+      # With it, the scripts fetch GCC 16, CMake 4.4, Go and Java 21.
       - &micromamba
         uses: mamba-org/setup-micromamba@v2
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
