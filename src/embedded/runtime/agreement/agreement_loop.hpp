@@ -79,6 +79,7 @@ struct AgreementSetup {
 /// Limits:  those of JobQueue.
 /// Threads: open() and start() once, before all others; what is marked so on the agreement's
 ///          thread; the rest from any.
+// NOLINTNEXTLINE(misc-multiple-inheritance): the private bases are interfaces for callbacks
 class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
                             private LogHost,
                             private PeerLinksHost,

@@ -142,12 +142,12 @@ std::expected<std::filesystem::path, Error> StoppedLog::go_on_alone(
                     .term = term,
                     .kind = raft::EntryKind::membership,
                     .payload = raft::encode(alone)}};
-  for (ByteVector& command : registry::renumber_with_marks(
+  for (const ByteVector& command : registry::renumber_with_marks(
            whole_.registry, renumber_after(old, since_1970), raft::number(term))) {
     store.entries.push_back({.index = raft::next(store.entries.back().index),
                              .term = term,
                              .kind = raft::EntryKind::command,
-                             .payload = std::move(command)});
+                             .payload = command});
   }
   const std::vector<RaftWrite> writes = {std::move(store),
                                          consensus::KeepLog{draw_log(self, since_1970)}};
