@@ -67,18 +67,26 @@ std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus
   gate_.on_status(of_log);
   agreement_->on_status(of_log, now, effects);
   is_log_current_ = of_log.stale_for < stale_forever;
+  if (has_gap(now) || of_log.stale_for > Duration::zero()) {
+    last_token_before_gap_ = last_token_;
+    has_read_since_gap_ = false;
+  }
   if (is_log_current_) current_at_ = now - of_log.stale_for;
   stale_guard_.on_status(status(of_log, now).stale_for, now);
   return voter_counts_.on_status(of_log, now, effects);
 }
 
-/// A leader has every acknowledged write, unless it was replaced while it was paused. So it trusts
-/// its copy only while its status is recent, as it is during a run of writes.
+/// During a run of writes, a status comes in each busy interval. A longer gap may be a pause.
+bool AgreementFront::has_gap(Instant now) const {
+  return !current_at_ || now - *current_at_ > 3 * StatusPacer::busy_interval;
+}
+
+/// A leader has every acknowledged write, unless it was replaced during a pause. Its status cannot
+/// rule that out, because it may rest on frames from before the pause. Only a later read can.
 bool AgreementFront::must_read_before(const registry::Join& join, Instant now) const {
   // Only the registry knows which entry a join of `auto` means.
   if (consensus::only_creates(join) || join.group == registry::auto_group) return false;
-  const bool is_recent = current_at_ && now - *current_at_ <= 3 * StatusPacer::busy_interval;
-  return !agreement_->leadership().is_leading || !is_recent;
+  return !agreement_->leadership().is_leading || has_gap(now) || !has_read_since_gap_;
 }
 
 std::optional<consensus::Frame> AgreementFront::refusal_of(const std::string& from,
@@ -171,6 +179,9 @@ void AgreementFront::ask_for_proof(const Removals::Step& step) {
 
 bool AgreementFront::consume(const consensus::AgreementEffect& effect, const Removals::Step& step) {
   if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
+    if (read->result && std::to_underlying(read->token) > last_token_before_gap_) {
+      has_read_since_gap_ = true;
+    }
     if (read->token != proof_) {
       return stale_guard_.consume(*read, step) || removals_.consume(*read, step) ||
              voter_counts_.consume(*read, step.effects);

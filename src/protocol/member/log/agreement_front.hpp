@@ -109,6 +109,7 @@ class AgreementFront {
   News take_news();
   void judge_versions();
   [[nodiscard]] bool is_leader_outdated() const;
+  [[nodiscard]] bool has_gap(Instant now) const;
 
   consensus::Agreement* agreement_;
   std::string self_;
@@ -121,6 +122,8 @@ class AgreementFront {
   std::optional<consensus::RequestToken> proof_;  // the read that is to open the gate
   bool is_log_current_ = false;                   // by the engine's own account
   std::optional<Instant> current_at_;
+  std::uint64_t last_token_before_gap_ = 0;  // the last gap between up-to-date statuses
+  bool has_read_since_gap_ = false;          // a read with a later token has succeeded
   std::optional<ClusterLeader> leader_;
   std::uint64_t announced_view_ = 0;
   LifeId own_life_;

@@ -78,17 +78,50 @@ TEST_F(AgreementFrontTest, AFollowerReadsBeforeEveryJoinThatMayChangeAnEntry) {
   EXPECT_FALSE(front_.must_read_before(join, {}));
 }
 
-TEST_F(AgreementFrontTest, ALeaderReadsBeforeAJoinOnlyIfItMayHaveBeenReplaced) {
-  give(consensus::Leadership{.is_leading = true, .term = 2, .leader = "db1"});
-  const registry::Join join{"jobs", {.id = "a"}};
-  const Duration pause = consensus::Timing().election_timeout;
+/// It has made a read, and is up to date.
+class LeadingFrontTest : public AgreementFrontTest {
+ protected:
+  LeadingFrontTest() {
+    give(consensus::Leadership{.is_leading = true, .term = 2, .leader = "db1"});
+    finish(begin_read());
+  }
 
-  EXPECT_FALSE(front_.must_read_before(join, Instant(StatusPacer::busy_interval)));
-  EXPECT_TRUE(front_.must_read_before(join, Instant(pause)));
+  consensus::ReadToken begin_read() {
+    front_.read(front_.next_token(), never, now_, effects_);
+    return std::get<consensus::ReadFromLog>(effects_.back()).token;
+  }
+  void finish(consensus::ReadToken read) {
+    effects_.clear();
+    agreement_.on_log(consensus::ReadReady{read}, now_, effects_);
+    front_.review(now_, effects_);
+  }
+  [[nodiscard]] bool must_read() const {
+    return front_.must_read_before({"jobs", {.id = "a"}}, now_);
+  }
 
-  of_log_.stale_for = pause;
-  front_.on_status(of_log_, Instant(pause), effects_);
-  EXPECT_TRUE(front_.must_read_before(join, Instant(pause)));
+  Instant now_{};
+};
+
+TEST_F(LeadingFrontTest, NeedsNoReadBeforeAJoinWhileItIsBusy) {
+  for (int i = 0; i < 100; ++i) {
+    now_ += StatusPacer::busy_interval;
+    EXPECT_FALSE(must_read());
+    front_.on_status(of_log_, now_, effects_);
+  }
+}
+
+TEST_F(LeadingFrontTest, TrustsNothingButANewReadAfterAPause) {
+  const consensus::ReadToken before_pause = begin_read();
+
+  now_ += consensus::Timing().election_timeout;
+  EXPECT_TRUE(must_read());
+  front_.on_status(of_log_, now_, effects_);
+  EXPECT_TRUE(must_read());
+  finish(before_pause);
+  EXPECT_TRUE(must_read());
+
+  finish(begin_read());
+  EXPECT_FALSE(must_read());
 }
 
 TEST_F(AgreementFrontTest, ALeaderWhoseReplayHasStoppedAnswersNothing) {
