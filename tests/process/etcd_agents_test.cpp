@@ -114,14 +114,20 @@ TEST_F(EtcdAgentsTest, WithoutAMajorityOfEtcdReadsGoOnAndWritesAreRefusedWithThe
   ASSERT_TRUE(is_done(join(*agents[0], "g", client_a)));
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[1], "g")).size() == 1; }));
   EXPECT_EQ(agreement(*agents[1])["engine"], "etcd");
+  AgentProcess* writer = nullptr;
+  ASSERT_TRUE(eventually([&] { return (writer = log_leader(agents)) != nullptr; }));
 
   etcd_.kill(0);
   etcd_.kill(2);
 
-  ASSERT_TRUE(eventually([&] {
-    return agreement(*agents[1]).value("trouble", "").find("etcd does not answer") !=
-           std::string::npos;
-  })) << agreement(*agents[1]);
+  for (const AgentProcess* agent : {writer, agents[1]}) {
+    ASSERT_TRUE(eventually([&] {
+      return agreement(*agent).value("trouble", "").contains("etcd does not answer");
+    })) << agreement(*agent);
+  }
+  // The writer still has its lease, and refuses a read as the others do.
+  EXPECT_EQ(ask(*writer, "GET", "/v1/groups/g?consistency=linearizable&timeout=100ms").status,
+            503U);
   // As long as a member may still lead, a write may still be committed, and ends with 504.
   Answer refused;
   ASSERT_TRUE(eventually([&] {

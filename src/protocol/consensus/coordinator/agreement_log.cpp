@@ -127,7 +127,9 @@ void Agreement::State::on(const ReadReady& ready, AgreementEffects& effects) {
 
 void Agreement::State::on(const ReadFailed& failed, AgreementEffects& effects) {
   if (owner_of(failed.token) == ReadOwner::reads) {
-    reads_.on_failed(failed.token, at(effects));
+    // A member that has stopped fails even the reads that a majority has confirmed.
+    const bool lacks_majority = failed.why == LogRefusal::no_leader && !has_stopped();
+    reads_.on_failed(failed.token, lacks_majority, at(effects));
   } else {
     heartbeats_.on_failed(failed.token, failed.why, at(effects));
   }

@@ -217,6 +217,27 @@ TEST_F(AgreementTest, AsksAgainForARead) {
   EXPECT_EQ(world.answer(patient), "ready");
 }
 
+/// The writer of a log in etcd leads until its lease ends, although etcd has lost its majority.
+TEST_F(AgreementTest, ARefusedReadLacksAMajorityEvenWhereALeaderIsKnown) {
+  world.lead("m01"_host);
+  world.run(10ms);
+  world.usurp("m00"_host);
+  const auto read = world.read("m01"_host, 100ms);
+  world.run(1s);
+  EXPECT_EQ(world.answer(read), "no-leader");
+}
+
+TEST_F(AgreementTest, AReadThatANewLeaderLeavesOpenTimesOut) {
+  world.lead_nobody();
+  world.run(10ms);
+  const auto read = world.read("m02"_host, 1s);
+  world.run(100ms);
+  world.is_read_held = true;
+  world.lead("m01"_host);
+  world.run(2s);
+  EXPECT_EQ(world.answer(read), "timeout");
+}
+
 TEST_F(AgreementTest, RemovesAClientForAnOperatorHoweverOftenItJoins) {
   world.join("m00"_host, "jobs", client("a"_id));
   world.run(100ms);

@@ -43,13 +43,14 @@ void Reads::on_ready(ReadToken token, const Moment& moment) {
   if (attempt != attempts_.end()) finish(attempt->second, {}, moment);
 }
 
-void Reads::on_failed(ReadToken token, const Moment& moment) {
+void Reads::on_failed(ReadToken token, bool lacks_majority, const Moment& moment) {
   const auto attempt = attempts_.find(static_cast<std::uint64_t>(token) >> owner_bits);
   if (attempt == attempts_.end()) return;
   const Number number = attempt->second;
   Open& open = open_.at(number);
   attempts_.erase(attempt);
   open.attempt = 0;
+  open.lacks_majority = lacks_majority;
   open.retry = next_retry(open.retry);
   retries_.set(number, moment.now + open.retry);
 }
@@ -57,13 +58,15 @@ void Reads::on_failed(ReadToken token, const Moment& moment) {
 void Reads::ask_all(const Moment& moment) {
   for (auto& [number, open] : open_) {
     open.retry = {};
+    open.lacks_majority = false;
     ask(number, open, moment);
   }
 }
 
 void Reads::on_deadline(const Moment& moment) {
   while (const auto number = ends_.take_due(moment.now)) {
-    const auto why = moment.has_leader() ? RequestFailure::timeout : RequestFailure::no_leader;
+    const bool is_slow = moment.has_leader() && !open_.at(*number).lacks_majority;
+    const auto why = is_slow ? RequestFailure::timeout : RequestFailure::no_leader;
     finish(*number, std::unexpected(why), moment);
   }
   while (const auto number = retries_.take_due(moment.now)) ask(*number, open_.at(*number), moment);

@@ -27,7 +27,7 @@ class Reads {
 
   void read(RequestToken token, Instant until, const Moment& moment);
   void on_ready(ReadToken token, const Moment& moment);
-  void on_failed(ReadToken token, const Moment& moment);
+  void on_failed(ReadToken token, bool lacks_majority, const Moment& moment);
   /// The log has a new leader.
   void ask_all(const Moment& moment);
   void on_deadline(const Moment& moment);
@@ -41,6 +41,8 @@ class Reads {
     RequestToken token{};
     std::uint64_t attempt = 0;  // zero: none under way
     Duration retry{};
+    /// The log's last refusal under this leader said that no majority can be asked.
+    bool lacks_majority = false;
   };
 
   void ask(Number number, Open& open, const Moment& moment);
