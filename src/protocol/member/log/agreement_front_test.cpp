@@ -124,6 +124,13 @@ TEST_F(LeadingFrontTest, TrustsNothingButANewReadAfterAPause) {
   EXPECT_FALSE(must_read());
 }
 
+TEST_F(LeadingFrontTest, ReadsBeforeAJoinOnceItsStatusWasStale) {
+  now_ += StatusPacer::busy_interval;
+  of_log_.stale_for = StatusPacer::busy_interval;
+  front_.on_status(of_log_, now_, effects_);
+  EXPECT_TRUE(must_read());
+}
+
 TEST_F(AgreementFrontTest, ALeaderWhoseReplayHasStoppedAnswersNothing) {
   give(consensus::Restored{.term = 1, .index = 9, .snapshot = {}});
 
