@@ -73,8 +73,9 @@ struct Options {
   /// Unique in the cluster; empty means the host name.
   std::string name = {};
   std::string cluster = "default";
-  /// "HOST:PORT" to listen on, for UDP and TCP; port 0 picks a free one.
-  std::string bind = "0.0.0.0:7420";
+  /// "HOST:PORT" to listen on, for UDP and TCP; port 0 picks a free one. Without a HOST, a member
+  /// listens on 0.0.0.0 if it has a key or is `insecure`, and otherwise on 127.0.0.1.
+  std::string bind = ":7420";
   /// The address that other members send to. If empty, it is the bind address. If that is
   /// unspecified, it is the address of the interface with the default route; without such a route,
   /// the address from which the seeds are reached; otherwise that of the first interface that is
@@ -92,7 +93,7 @@ struct Options {
   /// The keys that seal (encrypt and authenticate) all traffic between members, one per line as
   /// `rollcall keygen` prints them: the first one seals, all of them open. Give either a file,
   /// which must not be readable by everyone, or the text itself; with neither, traffic is not
-  /// sealed.
+  /// sealed, and the member stays on loopback unless it is `insecure`.
   std::string key_file = {};
   std::string keys = {};
   /// A file with this member's identity (`rollcall identity create`). Others then accept updates
@@ -157,6 +158,9 @@ struct Options {
   std::size_t suspicion_reports = 0;
   /// Checks of the whole member, which count for all of its services.
   std::vector<NamedCheck> checks = {};
+  /// Lets a member without a key listen and join beyond loopback. Any host that reaches its port
+  /// can then join, vote and stop jobs. Keys that include `open` count as no key.
+  bool insecure = false;
 };
 
 }  // namespace rollcall

@@ -108,6 +108,11 @@ bool is_loopback(const HostPort& host_port) {
   return name.ends_with(".localhost") || std::ranges::find(names, name) != names.end();
 }
 
+bool is_loopback_host(std::string_view host_port) {
+  const auto parsed = parse_host_port(host_port, std::uint16_t{0});
+  return parsed && is_loopback(*parsed);
+}
+
 std::string to_text(const HostPort& host_port) {
   const bool is_v6 = host_port.host.find(':') != std::string::npos;
   return (is_v6 ? "[" + host_port.host + "]" : host_port.host) + ":" +

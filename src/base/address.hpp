@@ -77,6 +77,8 @@ std::string to_text(const HostPort& host_port);
 /// Whether every host takes it for itself: 127.0.0.0/8, ::1, or a name such as localhost. Nothing
 /// is looked up.
 bool is_loopback(const HostPort& host_port);
+/// The same for "HOST" or "HOST:PORT"; false for other text.
+bool is_loopback_host(std::string_view host_port);
 
 }  // namespace rollcall
 

@@ -9,6 +9,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/address.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "daemon/agent/config/config_sources.hpp"
@@ -80,9 +81,11 @@ std::unexpected<terminal::Failure> advise_server_line(const CmdValues& given) {
   for (std::size_t i = 0; i < peers.size(); ++i) {
     if (id != std::to_string(i + 1)) continue;
     const std::string http = peers[i].substr(0, peers[i].rfind(':')) + ":" + given.at("port");
-    return advise_line("an agent has a name, and addresses in place of URLs",
-                       {"agent", "--name", "node" + id, "--bind", peers[i], "--http", http,
-                        "--join", joined(peers, ","), "--bootstrap-expect", count});
+    std::vector<std::string> line = {
+        "agent",  "--name",           "node" + id,          "--bind", peers[i], "--http", http,
+        "--join", joined(peers, ","), "--bootstrap-expect", count};
+    if (!std::ranges::all_of(peers, is_loopback_host)) line.emplace_back("--insecure");
+    return advise_line("an agent has a name, and addresses in place of URLs", line);
   }
   return wrong_cmd_value("--id", id, "1 to " + count + ", its place in --cluster");
 }
@@ -93,6 +96,7 @@ std::unexpected<terminal::Failure> advise_agent_line(std::vector<std::string> li
   if (!ports.empty()) why += "; the added flags open DGM's ports to the network";
   line.insert(line.begin(), "agent");
   line.insert(line.end(), ports.begin(), ports.end());
+  if (!ports.empty()) line.emplace_back("--insecure");
   return advise_line(std::move(why), line);
 }
 

@@ -49,9 +49,9 @@ TEST(ForeignLine, WithoutTheWordAgentGetsIt) {
 
 TEST(ForeignLine, OfDgmGetsItsPortsInTheSameMessage) {
   EXPECT_EQ(advice_on({"-introducer=db1:6000"}),
-            "run: rollcall agent -introducer=db1:6000 -bind :6000 -admin 0.0.0.0:8080");
+            "run: rollcall agent -introducer=db1:6000 -bind :6000 -admin 0.0.0.0:8080 --insecure");
   EXPECT_EQ(advice_on({"-is-introducer", "-admin", ":9090"}),
-            "run: rollcall agent -is-introducer -admin :9090 -bind :6000");
+            "run: rollcall agent -is-introducer -admin :9090 -bind :6000 --insecure");
   EXPECT_EQ(advice_on({"-is-introducer", "-bind", ":6001"}),
             "run: rollcall agent -is-introducer -bind :6001");
 }
@@ -79,6 +79,8 @@ TEST(ForeignLine, OfGroupMembershipConsensusIsTranslated) {
                        "http://127.0.0.1:22380"}),
             "run: rollcall group join a 1 --address 127.0.0.1:9021 --keep --http "
             "127.0.0.1:22380");
+  EXPECT_THAT(advice_on({"--id", "1", "--cluster", "http://db1:1,http://db2:1", "--port", "2"}),
+              testing::EndsWith("--bootstrap-expect 2 --insecure"));
   EXPECT_EQ(advice_on({"--id", "3", "--cluster", "http://db1:1,http://db2:1"}),
             "allowed: 1 to 2, its place in --cluster");
 }

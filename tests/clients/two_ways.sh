@@ -25,7 +25,7 @@ done
 echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter || true
 
 "$program" agent --name db1 --bind 10.1.0.1:7420 --http off --dns 0.0.0.0:8600 --service web:80 \
-  --is-introducer --log-file "$directory/agent.log" &
+  --insecure --is-introducer --log-file "$directory/agent.log" &
 # Whoever runs this waits for 90 s, and shall see the log.
 for ((i = 0; i < 300 && SECONDS < 75; ++i)); do
   there dig @10.1.0.1 -b 10.2.0.2 -p 8600 +short +tries=1 +time=1 web.service.rollcall |

@@ -23,7 +23,7 @@ TEST_F(RealHostsTest, InitListensOnIpv6WhereThereIsNoIpv4) {
     ip link add e0 type veth peer name e1; ip link set e0 up; ip link set e1 up
     ip addr add fd77::1/64 dev e0 nodad; ip -6 route add default dev e0
     "$0" init --dir 'roll call' --data-dir data --user root
-    "$0" agent --bind 0.0.0.0:7420 --join '[fd77::2]:7420' --http off || true)");
+    "$0" agent --bind 0.0.0.0:7420 --join '[fd77::2]:7420' --http off --insecure || true)");
 
   EXPECT_THAT(init.out, HasSubstr("rollcall init --join '[fd77::1]:7420'")) << init.err;
   EXPECT_THAT(init.out, HasSubstr("/roll call/rollcall.yaml'\n"));

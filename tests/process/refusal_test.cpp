@@ -158,8 +158,8 @@ TEST_F(ProcessTest, AnAgentWithoutANetworkDoesNotStart) {
     return run({"unshare", "--net", "sh", "-c", "ip link set lo up; exec " + command});
   };
   if (alone("true").status != 0) GTEST_SKIP() << "only root can make a network of its own";
-  const RunResult result =
-      alone("timeout 60 " + program_for_shell() + " agent --http off --join 192.0.2.1:7420");
+  const RunResult result = alone("timeout 60 " + program_for_shell() +
+                                 " agent --insecure --http off --join 192.0.2.1:7420");
   EXPECT_EQ(result.status, 1);
   EXPECT_THAT(result.err, HasSubstr("agent: this machine has no address that 192.0.2.1:7420"));
 }
@@ -174,7 +174,8 @@ TEST_F(ProcessTest, AnAgentOnAHostWithOnlyIpv6StartsWithoutBind) {
   if (on_ipv6("true").status != 0) GTEST_SKIP() << "this needs root and IPv6";
   const std::string program = program_for_shell();
   const RunResult result = on_ipv6(
-      program + " agent --http '[::]:7480' --join '[fd77::2]' & trap 'kill $!; wait' EXIT; " +
+      program +
+      " agent --insecure --http '[::]:7480' --join '[fd77::2]' & trap 'kill $!; wait' EXIT; " +
       program + " health alive --wait 60s; " + program + " members");
   EXPECT_THAT(result.out, HasSubstr("[fd77::1]:7420")) << result.err;
 }

@@ -53,7 +53,8 @@ class ForeignKeys(unittest.TestCase):
     def test_config_check_warns_of_a_setting_that_founds_clusters(self):
         for text, warning in (('{"bootstrap_expect": 3}', ":1:2: bootstrap-expect: remove it once"),
                               ("is-introducer: true", ":1:1: is-introducer: remove it once"),
-                              ("name: db1", "^$")):
+                              ("name: db1", "^[^\n]* listens only on loopback[^\n]*\n$"),
+                              ("bind: 127.0.0.1", "^$")):
             with tempfile.NamedTemporaryFile("w") as file:
                 print(text, file=file, flush=True)
                 done = subprocess.run([PROGRAM, "config", "check", file.name], capture_output=True,

@@ -18,6 +18,8 @@ x-member: &member
 x-environment: &environment
   SEED_NODES: node1:7420,node2:7420,node3:7420,node4:7420,node5:7420,node6:7420,node7:7420
   ROLLCALL_DETECTOR: gossip
+  # Only these containers share the network. A lasting cluster needs a key, as in ../cluster.
+  ROLLCALL_INSECURE: "true"
 
 services:
   node1:

@@ -12,6 +12,8 @@ x-member: &member
 x-environment: &environment
   # Podman's DNS server can lose a query while a container starts. By default, that costs five seconds.
   RES_OPTIONS: timeout:1
+  # Only these containers share the network. A lasting cluster needs a key, as in ../cluster.
+  ROLLCALL_INSECURE: "true"
 
 # A delay alone does not keep the order on a busy machine. So at their first start, these members also
 # wait until the one before them is in a view. They sleep first: with Podman 4.3, a container that uses DNS
@@ -34,6 +36,7 @@ services:
     <<: *member
     environment:
       ROLLCALL_NAME: one
+      ROLLCALL_INSECURE: "true"
       # This cluster is thrown away after each run. Found a lasting one with `rollcall bootstrap`.
       ROLLCALL_IS_INTRODUCER: "true"
       # It looks for no others first, so view 1 has it alone.

@@ -109,8 +109,8 @@ constexpr auto keys = std::to_array<Key>({
     {"tag", of<&O::tags>(TagsField{}), "A tag that other members see; repeatable.", Scope::local,
      Reload::at_start, tag_aliases},
     {"bind", of<&O::bind>(AddressField{.default_port = default_member_port}),
-     "Address to listen on for other members, UDP and TCP; port 0 picks a free one. A host with "
-     "only IPv6 uses [::]:7420 unless this is set.",
+     "Address to listen on for other members, UDP and TCP; port 0 picks a free one. Without a "
+     "HOST, it is all addresses if the member has a key or is insecure, and otherwise 127.0.0.1.",
      Scope::local, Reload::at_start, bind_aliases},
     {"advertise", of<&O::advertise>(AddressField{}),
      "Address that other members send to; default: the bind address, or this host's own.",
@@ -189,6 +189,9 @@ constexpr auto keys = std::to_array<Key>({
      "'rollcall "
      "keys' changes them. The key can also be given in ROLLCALL_KEY.",
      Scope::cluster},
+    {"insecure", of<&O::insecure>(SwitchField{}),
+     "Listen and join beyond loopback without a key. Any host that reaches the port can then join, "
+     "vote and stop jobs."},
     {"identity-file", of<&O::identity_file>(PathField{}),
      "This member's identity, as 'rollcall identity create' prints it. The member then speaks only "
      "for itself, and accepts only members that prove their own identity. Needs a key."},

@@ -189,7 +189,7 @@ class Reader {
     const bool may_be_off = field.off == AddressField::Off::allowed;
     const auto word = may_be_off ? parse_switch(text_, "on", "off") : std::nullopt;
     if (word == false) return set(field, std::string());
-    // Members listen on all interfaces by default, so ":7420" opens nothing further.
+    // ":7420" leaves the host to the member, which knows whether it has a key.
     const bool is_port = field.default_port == default_member_port && text_.rfind(':') == 0;
     const auto address = parse_host_port(is_port ? "0.0.0.0" + text_ : text_, field.default_port);
     if (!address || word) {
@@ -201,6 +201,7 @@ class Reader {
           text_, std::string("HOST:PORT with a port from 0 to 65535, IPv6 as [::1]:PORT") +
                      (may_be_off ? ", or off" : ""));
     }
+    if (is_port) return set(field, ":" + std::to_string(address->port));
     return set(field, address->port == 0 && field.default_port == 0 ? text_ : to_text(*address));
   }
   Assigned add(const AddressListField&, std::vector<std::string>& addresses) const {

@@ -16,6 +16,7 @@
 #include "daemon/agent/config/config.hpp"
 #include "daemon/agent/config/founding.hpp"
 #include "daemon/agent/config/hcl.hpp"
+#include "daemon/agent/config/keyless.hpp"
 #include "daemon/agent/config/own_address.hpp"
 #include "daemon/agent/config/service_files.hpp"
 #include "system/terminal/checks.hpp"
@@ -120,15 +121,20 @@ void add_set(CLI::App& family, terminal::Invocation& invocation) {
 // --- check and dump ------------------------------------------------------------------------------
 
 terminal::Outcome<terminal::ExitCode> run_check(const std::string& file) {
-  auto config = agent::load_config_file(file);
+  auto config =
+      agent::load_config_file(file, agent::loopback_variables(agent::process_environment()));
   if (!config) return std::unexpected(failure_of(config.error(), "config check"));
   if (config->settings.key_file.empty()) {
     config->settings.keys = agent::process_environment()("ROLLCALL_KEY").value_or("");
   }
   agent::choose_default_bind(*config);
-  const auto problems = agent::problems_at_start(*config);
+  auto problems = agent::problems_at_start(*config);
+  if (problems.empty()) problems = agent::problems_of_saved_peers(*config);
   if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
   for (const std::string& warning : config->warnings) terminal::remark("config check", warning);
+  if (const std::string notice = agent::loopback_notice(*config); !notice.empty()) {
+    terminal::remark("config check", notice);
+  }
   if (agent::risks_second_log(*config)) {
     const std::string key =
         config->settings.agreement.is_introducer ? "is-introducer" : "bootstrap-expect";

@@ -126,7 +126,10 @@ KeysAnswer wait_for_members(const KeysOptions& options) {
     return terminal::refused(
         "keys",
         "this agent has changed its keys, but " + first_few(behind) + " did not follow within 10 s",
-        "check 'rollcall keys list', and repeat the step");
+        std::ranges::contains(report->keys, "open")
+            ? "beyond loopback, a member takes 'open' only with --insecure; check 'rollcall keys "
+              "list', and repeat the step"
+            : "check 'rollcall keys list', and repeat the step");
   }
 }
 

@@ -245,10 +245,13 @@ terminal::Outcome<terminal::ExitCode> run_init(const InitOptions& options) {
   const MachinePaths paths(std::filesystem::absolute(options.directory).lexically_normal());
   auto config = config_of(options, paths);
   if (!config) return std::unexpected(config.error());
-  if (options.bind.empty() && agent::needs_ipv6(config->settings.seeds)) {
-    config->settings.bind = "[::]:" + std::to_string(default_member_port);
+  if (options.bind.empty()) {
+    config->settings.bind = (agent::needs_ipv6(config->settings.seeds) ? "[::]:" : "0.0.0.0:") +
+                            std::to_string(default_member_port);
   }
-  const auto address = agent::own_address(*config);
+  agent::Config with_key = *config;
+  with_key.settings.keys = seal::new_key();  // stands in for the file, which is written later
+  const auto address = agent::own_address(with_key);
   if (!address) return terminal::refused("init", address.error());
   const auto user = machine_user(options.user);
   if (!user) return std::unexpected(user.error());

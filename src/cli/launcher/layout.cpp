@@ -144,6 +144,8 @@ std::vector<std::string> agent_arguments(const AgentPlan& plan) {
     arguments.push_back(seed);
   }
   if (!plan.key_file.empty()) arguments.insert(arguments.end(), {"--key-file", plan.key_file});
+  // The namespaces' network leads nowhere else.
+  if (plan.key_file.empty() && !plan.node.network.empty()) arguments.emplace_back("--insecure");
   if (plan.allow_faults) arguments.emplace_back("--allow-faults");
   arguments.insert(arguments.end(), plan.extra.begin(), plan.extra.end());
   return arguments;

@@ -84,6 +84,8 @@ struct Config : ClusterSettings {
   /// Where this node's sockets are bound, which says what kinds of addresses they can send to;
   /// nothing: to all.
   std::optional<Address> bound = {};
+  /// It has no key and is not `insecure`, so it joins only loopback addresses.
+  bool stays_on_loopback = false;
   wire::Tags tags;
 
   /// The latest version of the protocol that this member speaks. An earlier one than the latest is

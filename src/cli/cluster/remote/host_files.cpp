@@ -162,7 +162,8 @@ std::expected<std::string, Problems> member_address(const RemoteHost& host,
     return std::unexpected(
         Problems{{{},
                   host.name + ".address",
-                  "found " + address + ", but its agent listens at " + bind +
+                  "found " + address + ", but its agent listens at " +
+                      (bind.starts_with(':') ? "0.0.0.0" : "") + bind +
                       "; give an IPv4 address, or settings: {bind: '[::]:" + port + "'}"}});
   }
   if (!host.address.empty()) return with_port(address, port);

@@ -28,6 +28,7 @@
 #include "daemon/agent/handlers/handler_chain.hpp"
 #include "daemon/discovery/dns_message.hpp"
 #include "embedded/runtime/embedding/checked_options.hpp"
+#include "embedded/runtime/embedding/loopback_check.hpp"
 #include "embedded/runtime/network/resolver.hpp"
 #include "embedded/runtime/node/hosts_file.hpp"
 #include "embedded/runtime/node/service_rules.hpp"
@@ -224,8 +225,12 @@ bool occupies(const Address& one, const Address& other) {
 ConfigProblems shared_ports(const Config& config) {
   ConfigProblems problems;
   std::vector<std::pair<std::string, Address>> taken;
-  for (const char* const key : {"bind", "http", "dns", "consul-api"}) {
-    const auto host = parse_host_port(schema::value_text(config.settings, *schema::find_key(key)));
+  const Settings& settings = config.settings;
+  for (const auto& [key, text] : {std::pair("bind", runtime::bind_of(settings)),
+                                  {"http", settings.http},
+                                  {"dns", settings.dns},
+                                  {"consul-api", settings.consul_api}}) {
+    const auto host = parse_host_port(text);
     const auto found = host ? runtime::resolve_now(*host) : runtime::Resolved{};
     if (!found || found->empty()) continue;
     const Address address = found->front();
@@ -302,7 +307,8 @@ void advise_on_dgm_ports(Config& config, const std::string& line) {
   config.warnings.push_back(
       "members listen on port " + std::to_string(default_member_port) +
       " by default; for DGM's ports, give every member the flags that end this line: " + line +
-      " -bind :6000" + (config.origins.contains("http") ? "" : " -admin 0.0.0.0:8080"));
+      " -bind :6000" + (config.origins.contains("http") ? "" : " -admin 0.0.0.0:8080") +
+      (runtime::defaults_to_loopback(config.settings) ? " --insecure" : ""));
 }
 
 /// A power cut or a full disk can empty a file, and with it every protection that it named. A
@@ -350,7 +356,6 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
   config->file = file.value_or("");
   config->has_ordered_hosts = flags.hints.has_ordered_hosts;
   name_by_port(*config, flags.hints.port);
-  advise_on_dgm_ports(*config, flags.hints.dgm_line);
   if (config->settings.key_file.empty()) {
     auto key = key_in(environment, own_variables);
     if (!key) return std::unexpected(ConfigProblems{std::move(key).error()});
@@ -360,6 +365,7 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
     }
     config->settings.keys = std::move(*key);
   }
+  advise_on_dgm_ports(*config, flags.hints.dgm_line);
   if (is_emptied(config->file)) {
     const bool has_key = !config->settings.key_file.empty() || !config->settings.keys.empty();
     if (!has_key) return refuse_emptied(config->file);
@@ -370,9 +376,10 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
   return config;
 }
 
-std::expected<Config, ConfigProblems> load_config_file(const std::string& file) {
+std::expected<Config, ConfigProblems> load_config_file(const std::string& file,
+                                                       const RawConfig& above) {
   if (is_emptied(file)) return refuse_emptied(file);
-  auto config = with_service_files(resolve({read_config_file(file)}));
+  auto config = with_service_files(resolve({read_config_file(file), above}));
   if (config) {
     std::ranges::move(empty_protections(*config, {}), std::back_inserter(config->warnings));
   }

@@ -50,8 +50,9 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
                                                   const Environment& environment,
                                                   const std::vector<std::string>& own_variables);
 
-/// The configuration in a file alone, over the defaults.
-std::expected<Config, ConfigProblems> load_config_file(const std::string& file);
+/// The configuration in a file, over the defaults and below `above`.
+std::expected<Config, ConfigProblems> load_config_file(const std::string& file,
+                                                       const RawConfig& above = {});
 
 /// A file that says the same, with a remark where each value came from.
 std::string dump_yaml(const Config& config);

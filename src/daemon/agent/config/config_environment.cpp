@@ -53,12 +53,12 @@ bool has_unwanted_port(const ReferenceName& name, const std::string& value) {
   return name.key == std::string_view("advertise") && parse_host_port(value).has_value();
 }
 
-/// NODE_PORT is a port of all addresses of the kind that NODE_IP is of.
+/// NODE_PORT is a port of the default host, or of all addresses if NODE_IP is IPv6.
 std::string value_of(const ReferenceName& name, const std::string& value,
                      const Environment& environment) {
   if (name.key != std::string_view("bind")) return value;
   const bool is_v6 = environment("NODE_IP").value_or("").contains(':');
-  return (is_v6 ? "[::]:" : "0.0.0.0:") + value;
+  return (is_v6 ? "[::]:" : ":") + value;
 }
 
 /// Commands read ROLLCALL_HTTP too, and of an agent behind TLS they are told a URL.

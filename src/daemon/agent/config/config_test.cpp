@@ -323,7 +323,7 @@ TEST(ConfigTest, ReadsTheNamesOfOlderSystems) {
   ASSERT_TRUE(config.has_value()) << problems_of(config);
   EXPECT_EQ(config->settings.name, "node1");
   EXPECT_EQ(config->settings.advertise, "10.0.0.1");
-  EXPECT_EQ(config->settings.bind, "0.0.0.0:8001");
+  EXPECT_EQ(config->settings.bind, ":8001");
   EXPECT_EQ(config->settings.seeds, (std::vector<std::string>{"node2:8002", "node3:8003"}));
 
   Variables both = older;
@@ -699,7 +699,7 @@ TEST(ConfigTest, ReadsTheFlagsOfOtherSystems) {
 
   ASSERT_EQ(problems_of(config), "");
   const Settings& settings = config->settings;
-  EXPECT_EQ(settings.bind + " " + settings.http, "0.0.0.0:8081 127.0.0.1:18081");
+  EXPECT_EQ(settings.bind + " " + settings.http, ":8081 127.0.0.1:18081");
   EXPECT_EQ(settings.advertise + " " + settings.hosts_file, "10.0.3.17:8081 hostsfile.txt");
   EXPECT_EQ(settings.detector, Detector::gossip);
   EXPECT_EQ((std::vector{settings.start_delay, settings.crash_after, settings.probe_interval,
@@ -758,7 +758,7 @@ TEST(ConfigTest, ReadsValuesAsOtherToolsWriteThem) {
 
   ASSERT_TRUE(config.has_value()) << problems_of(config);
   EXPECT_EQ(config_json(*config)["log-level"], "warn");
-  EXPECT_EQ(config->settings.bind, "0.0.0.0:7946");
+  EXPECT_EQ(config->settings.bind, ":7946");
   EXPECT_EQ(config->settings.cleanup_time, 90min);
   EXPECT_THAT(problems_of(from_yaml("tag: {role:db}")), HasSubstr("'role:db' without a value"));
 }
@@ -768,7 +768,7 @@ TEST(ConfigTest, FindsSettingsWithWhichNoAgentStarts) {
     return problems_of(std::unexpected(problems_at_start(from_yaml(yaml).value())));
   };
 
-  EXPECT_THAT(at_start("advertise: 0.0.0.0"), HasSubstr("cannot be reached"));
+  EXPECT_THAT(at_start("advertise: 0.0.0.0\ninsecure: true"), HasSubstr("cannot be reached"));
   EXPECT_THAT(at_start("dns: 127.0.0.1:7480"), HasSubstr("http has that port too"));
   EXPECT_THAT(at_start("http: 127.0.0.1:7420"), HasSubstr("bind has that port too"));
   EXPECT_THAT(at_start("log-file: /tmp"), HasSubstr("is a directory"));

@@ -26,7 +26,7 @@ constexpr auto foreign_flags = std::to_array<ForeignFlag>({
     {"h", "--hosts="},
     {"d", "--start-delay=", "s"},
     {"c", "--crash-after=", "s"},
-    {"port", "--bind=0.0.0.0:"},
+    {"port", "--bind=:"},
     {"control-port", "--http=127.0.0.1:"},
 });
 

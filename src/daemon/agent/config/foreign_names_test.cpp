@@ -34,9 +34,10 @@ TEST(ForeignPortTest, LeavesANameThatOthersMayKnow) {
 }
 
 TEST(ForeignPortTest, OfDgmComesWithTheLineThatOpensIt) {
-  EXPECT_THAT(config_of_line("-introducer=db1:6000").warnings,
-              testing::ElementsAre(testing::EndsWith(
-                  ": rollcall agent -introducer=db1:6000 -bind :6000 -admin 0.0.0.0:8080")));
+  EXPECT_THAT(
+      config_of_line("-introducer=db1:6000").warnings,
+      testing::ElementsAre(testing::EndsWith(
+          ": rollcall agent -introducer=db1:6000 -bind :6000 -admin 0.0.0.0:8080 --insecure")));
   for (const char* line : {"--is-introducer", "-is-introducer -port 8080", "--join db1:6000"}) {
     EXPECT_THAT(config_of_line(line).warnings, testing::IsEmpty()) << line;
   }
@@ -58,8 +59,8 @@ class OrderedHostsTest : public testing::Test {
 
 TEST_F(OrderedHostsTest, MakeTheFirstHostTheIntroducer) {
   EXPECT_TRUE(introduces("127.0.0.1", "--bind 127.0.0.1:7420"));
-  EXPECT_TRUE(introduces("One", "--name one --bind 127.0.0.1:7420"));
-  EXPECT_TRUE(introduces("127.0.1.1", "--advertise 127.0.0.1:7420"));
+  EXPECT_TRUE(introduces("One", "--name one --bind 127.0.0.1:7420 --insecure"));
+  EXPECT_TRUE(introduces("127.0.1.1", "--advertise 127.0.0.1:7420 --insecure"));
 }
 
 TEST_F(OrderedHostsTest, MakeNoOtherMemberTheIntroducer) {

@@ -7,6 +7,7 @@
 #include "base/address.hpp"
 #include "base/peer_address.hpp"
 #include "embedded/runtime/embedding/checked_options.hpp"
+#include "embedded/runtime/embedding/loopback_check.hpp"
 #include "embedded/runtime/network/resolver.hpp"
 
 namespace rollcall::agent {
@@ -66,6 +67,7 @@ bool needs_ipv6(const std::vector<std::string>& seeds) {
 
 void choose_default_bind(Config& config, const HostAddresses& host) {
   if (config.origins.contains("bind") || !has_ipv6(host)) return;
+  if (runtime::defaults_to_loopback(config.settings)) return;
   const auto seeds = seeds_of(config).value_or(std::vector<std::string>());
   // Some IPv6 networks give a pod a link-local IPv4 address for outgoing connections. Without
   // seeds, nothing shows whether the other members use such addresses.
@@ -80,7 +82,7 @@ void choose_default_bind(Config& config, const HostAddresses& host) {
 
 std::string lack_of_network(const Config& config, const std::vector<std::string>& seeds) {
   const schema::Settings& settings = config.settings;
-  const auto bind = parse_address(settings.bind);
+  const auto bind = parse_address(runtime::bind_of(settings));
   if (!settings.advertise.empty() || !bind || !bind->is_unspecified()) return {};
   const auto checked = runtime::check_options(static_cast<const Options&>(settings));
   if (!checked) return {};  // starting says so
@@ -94,7 +96,7 @@ std::string lack_of_network(const Config& config, const std::vector<std::string>
   });
   if (elsewhere == seeds.end()) return {};
   if (bind->is_v4() && needs_ipv6({})) {
-    return "this machine has only IPv6, but bind is " + settings.bind +
+    return "this machine has only IPv6, but bind is " + to_text(*bind) +
            "; start the agent when IPv4 is up, or choose --bind '[::]:" +
            std::to_string(bind->port) + "'";
   }

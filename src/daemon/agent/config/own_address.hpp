@@ -31,7 +31,8 @@ struct HostAddresses {
 
 HostAddresses host_addresses();
 
-/// Sets bind to [::] if it is not given and the host has only IPv6. May look names up.
+/// Sets bind to [::] if it is not given, the member may leave loopback, and the host has only IPv6.
+/// May look names up.
 ///
 /// The default stays if a seed or the advertised address has only IPv4. The host's IPv4 address is
 /// then probably late, and the other members could not reach the IPv6 address.

@@ -4,17 +4,21 @@
 
 #include <gmock/gmock.h>
 
+#include "embedded/runtime/embedding/loopback_check.hpp"
+
 namespace rollcall::agent {
 namespace {
 
 /// The bind of an agent with these flags, on a host with these addresses.
 std::string bind_on_host(const std::string& on_ipv4, const std::string& on_both,
-                         const std::vector<std::string>& flags = {}) {
+                         std::vector<std::string> flags = {},
+                         const std::string& protection = "--key-file=cluster.key") {
+  flags.push_back(protection);
   const auto no_variables = [](const std::string&) { return std::nullopt; };
   Config config = load_config(parse_flags(flags), no_variables, {}).value();
   choose_default_bind(config, {.on_ipv4 = parse_address(on_ipv4 + ":7420").value(),
                                .on_both = parse_address(on_both + ":7420").value()});
-  return config.settings.bind;
+  return runtime::bind_of(config.settings);
 }
 
 TEST(DefaultBindTest, IsIpv6OnAHostWithOnlyIpv6) {
@@ -27,6 +31,11 @@ TEST(DefaultBindTest, IsIpv4OnAHostWithIpv4OrWithoutANetwork) {
   EXPECT_EQ(bind_on_host("10.0.0.1", "10.0.0.1"), "0.0.0.0:7420");
   EXPECT_EQ(bind_on_host("10.0.0.1", "[fd77::1]"), "0.0.0.0:7420");
   EXPECT_EQ(bind_on_host("127.0.0.1", "[::1]"), "0.0.0.0:7420");
+}
+
+TEST(DefaultBindTest, IsLoopbackWithoutAKeyUnlessTheMemberIsInsecure) {
+  EXPECT_EQ(bind_on_host("127.0.0.1", "[fd77::1]", {}, "--insecure=false"), "127.0.0.1:7420");
+  EXPECT_EQ(bind_on_host("127.0.0.1", "[fd77::1]", {}, "--insecure"), "[::]:7420");
 }
 
 TEST(DefaultBindTest, NeverReplacesAGivenBind) {

@@ -15,6 +15,7 @@
 #include "base/peer_address.hpp"
 #include "daemon/agent/config/own_address.hpp"
 #include "daemon/agent/lifecycle/discovery_ports.hpp"
+#include "embedded/runtime/embedding/loopback_check.hpp"
 #include "embedded/runtime/network/bound_sockets.hpp"
 #include "embedded/runtime/network/resolver.hpp"
 #include "system/http/server.hpp"
@@ -53,7 +54,7 @@ std::string trouble_with_seed(const std::string& seed) {
 
 std::vector<std::string> port_troubles(Settings settings) {
   std::vector<std::string> troubles;
-  const auto wanted = parse_host_port(settings.bind, default_member_port);
+  const auto wanted = parse_host_port(runtime::bind_of(settings), default_member_port);
   const auto addresses = wanted ? runtime::resolve_now(*wanted) : runtime::Resolved{};
   if (!addresses || addresses->empty()) {
     troubles.push_back("bind: '" + settings.bind + "' has no address");

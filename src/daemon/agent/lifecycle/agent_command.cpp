@@ -20,6 +20,7 @@
 #include "daemon/agent/api/value_json.hpp"
 #include "daemon/agent/config/config.hpp"
 #include "daemon/agent/config/founding.hpp"
+#include "daemon/agent/config/keyless.hpp"
 #include "daemon/agent/config/own_address.hpp"
 #include "daemon/agent/lifecycle/daemon.hpp"
 #include "daemon/agent/lifecycle/main_loop.hpp"
@@ -115,12 +116,17 @@ std::expected<Launch, int> read_launch(const std::vector<std::string>& arguments
   launch.at_start = launch.as_read = config->settings;
   choose_default_bind(*config);
   const ConfigProblems problems = problems_at_start(*config);
-  for (const ConfigProblem& problem : problems) complain(to_text(problem));
+  for (const ConfigProblem& problem : problems) {
+    complain(with_insecure_line(to_text(problem), *config, arguments));
+  }
   auto seeds = seeds_of(*config);
   if (!problems.empty() || !seeds) {
     // systemd tries again after exit_refused: after a power cut, name servers may start last.
     const bool may_pass = seeds && std::ranges::all_of(problems, &ConfigProblem::may_pass);
     return std::unexpected(may_pass ? exit_refused : exit_bad_usage);
+  }
+  if (std::string notice = loopback_notice(*config); !notice.empty()) {
+    config->warnings.push_back(with_insecure_line(std::move(notice), *config, arguments));
   }
   launch.config = std::move(*config);
   launch.seeds = std::move(*seeds);

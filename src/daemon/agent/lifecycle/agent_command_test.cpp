@@ -229,7 +229,7 @@ TEST_F(AgentCommandTest, LogsWhyItsSeedCannotBeJoined) {
 }
 
 TEST_F(AgentCommandTest, WarnsWhenOthersAreToldALoopbackAddress) {
-  start("a", {"--join", "192.0.2.77:1"});
+  start("a", {"--join", "192.0.2.77:1", "--insecure"});
 
   const json warning =
       wait_for("a",

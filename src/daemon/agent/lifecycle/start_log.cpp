@@ -12,12 +12,6 @@
 namespace rollcall::agent {
 namespace {
 
-/// Whether "HOST:PORT" is on this very host, whichever host reads it.
-bool is_loopback_host(const std::string& host_port) {
-  const auto parsed = parse_host_port(host_port, std::uint16_t{0});
-  return parsed && is_loopback(*parsed);
-}
-
 /// Where clients find the API.
 std::string http_text(const Settings& settings) {
   if (settings.http.empty()) return "off";

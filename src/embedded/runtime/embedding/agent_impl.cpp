@@ -12,6 +12,7 @@
 #include "base/schema/errors.hpp"
 #include "embedded/runtime/embedding/agent_agreement.hpp"
 #include "embedded/runtime/embedding/checked_options.hpp"
+#include "embedded/runtime/embedding/loopback_check.hpp"
 #include "embedded/runtime/network/bound_sockets.hpp"
 #include "embedded/runtime/storage/raft_store.hpp"
 #include "embedded/runtime/storage/store.hpp"
@@ -73,6 +74,9 @@ void describe_member(runtime::CheckedOptions& checked, member::Setup& setup) {
       checked.options.agreement.is_introducer || checked.options.agreement.bootstrap_expect > 0;
   setup.has_log = checked.options.agreement.enabled;
   setup.services = std::move(checked.services);
+  setup.keys.keys = checked.keys;
+  setup.keys.has_file = !checked.options.key_file.empty();
+  setup.keys.refuses_open = !checked.options.insecure && runtime::is_exposed(checked);
   setup.identity = {.own = checked.identity, .accepts_unsigned = checked.options.accept_unsigned};
   setup.config.accepts_unsigned = checked.options.accept_unsigned;
 }
@@ -82,6 +86,7 @@ void describe_member(runtime::CheckedOptions& checked, member::Setup& setup) {
 // --- Life ------------------------------------------------------------------------------------
 
 std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options options) {
+  const bool defaults_to_loopback = runtime::defaults_to_loopback(options);
   auto checked = runtime::check_options(std::move(options));
   if (!checked) return std::unexpected(checked.error());
   auto sockets = runtime::bind_sockets(checked->bind);
@@ -122,6 +127,11 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
     kept_log = store->log();
     setup.store = std::move(*store);
   }
+  if (defaults_to_loopback) {
+    if (auto error = runtime::check_saved_peers(setup.member.saved_peers)) {
+      return std::unexpected(*std::move(error));
+    }
+  }
   setup.member.seed = random_seed();
   setup.member.seeds = std::move(checked->seeds);
   setup.hosts_file = checked->options.hosts_file;
@@ -130,8 +140,6 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   setup.allow_faults = checked->options.allow_faults;
   if (checked->keys) setup.keys = std::make_shared<runtime::KeysInForce>(checked->keys);
   setup.key_file = checked->options.key_file;
-  setup.member.keys.keys = checked->keys;
-  setup.member.keys.has_file = !setup.key_file.empty();
   describe_member(*checked, setup.member);
 
   std::shared_ptr<runtime::AgreementLoop> agreement;

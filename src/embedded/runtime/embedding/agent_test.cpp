@@ -87,6 +87,7 @@ TEST_F(AgentTest, JoinsItsSeedsInTheBackground) {
 TEST_F(AgentTest, FormsOneClusterOfBothKindsOfAddress) {
   Options dual = options("dual");
   dual.bind = "[::]:0";
+  dual.insecure = true;
   dual.advertise = "[::1]:0";
   auto first = Agent::create(dual);
   if (!first) GTEST_SKIP() << "no IPv6 here: " << first.error().message;

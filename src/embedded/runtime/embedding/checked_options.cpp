@@ -14,6 +14,7 @@
 #include "base/schema/values.hpp"
 #include "base/text.hpp"
 #include "embedded/runtime/embedding/agent_agreement.hpp"
+#include "embedded/runtime/embedding/loopback_check.hpp"
 #include "embedded/runtime/network/bound_sockets.hpp"
 #include "embedded/runtime/network/resolver.hpp"
 #include "embedded/runtime/node/hosts_file.hpp"
@@ -156,6 +157,10 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
   auto keys = read_keys({.file = options.key_file, .text = options.keys}, options.cluster);
   if (!keys) return std::unexpected(keys.error());
   checked.keys = std::move(*keys);
+  checked.config.stays_on_loopback =
+      !options.insecure && (!checked.keys || checked.keys->accepts_open());
+  const bool is_default_host = defaults_to_loopback(options);
+  options.bind = bind_of(options);
   seal::wipe(options.keys);
   if (auto error = check_transport(options.transport, checked.keys)) return std::unexpected(*error);
   auto identity = read_identity(options.identity_file, options.cluster, options.name);
@@ -186,8 +191,10 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
     const auto advertise = parse_endpoint(options.advertise, "advertise");
     if (!advertise) return std::unexpected(advertise.error());
     checked.advertise = *advertise;
+    if (is_default_host && advertise->is_loopback()) checked.bind.ip = advertise->ip;
   }
   checked.options = std::move(options);
+  if (auto error = check_loopback(checked)) return std::unexpected(*error);
   return checked;
 }
 

@@ -21,7 +21,7 @@ namespace rollcall::runtime {
 
 /// Options that hold together, in the form that the parts take.
 struct CheckedOptions {
-  /// As given, with the name filled in.
+  /// As given, with the name and the host of `bind` filled in.
   Options options;
   /// Everything but the address that others are told, which is known once the port is bound.
   gossip::Config config;
@@ -55,7 +55,7 @@ std::string host_name();
 std::vector<FieldProblem> problems_of(const Options& options);
 
 /// Errors: invalid_option, with the field. Nothing was started.
-///         Names of hosts in bind and advertise are looked up, so this may wait.
+///         Names of hosts may be looked up, so this may wait.
 std::expected<CheckedOptions, Error> check_options(Options options);
 
 /// Reads seeds as written, "host:port" or a bare host.

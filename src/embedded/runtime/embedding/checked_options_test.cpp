@@ -49,7 +49,7 @@ TEST(CheckedOptionsTest, NamesWhatIsWrong) {
   EXPECT_EQ(refused_field([](Options& o) { o.name = "a b"; }), "name");
   EXPECT_EQ(refused_field([](Options& o) { o.cluster = "?"; }), "cluster");
   EXPECT_EQ(refused_field([](Options& o) { o.bind = "127.0.0.1:99999"; }), "bind");
-  EXPECT_EQ(refused_field([](Options& o) { o.bind = ":7420"; }), "bind");
+  EXPECT_EQ(refused_field([](Options& o) { o.bind = ":"; }), "bind");
   EXPECT_EQ(refused_field([](Options& o) { o.bind = "no such host:1"; }), "bind");
   EXPECT_EQ(refused_field([](Options& o) { o.advertise = "[::1"; }), "advertise");
   EXPECT_EQ(refused_field([](Options& o) { o.seeds = {"ok:1", "bad:x"}; }), "join");

@@ -162,6 +162,7 @@ Options on_lan(const std::string& name, std::uint16_t port) {
   options.name = name;
   options.bind = "127.0.0.1:0";
   options.broadcast = true;
+  options.insecure = true;
   options.broadcast_port = port;
   return options;
 }

@@ -6,6 +6,7 @@
 #include <array>
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
 #include <span>
 #include <string_view>
 #include <system_error>
@@ -145,6 +146,21 @@ bool Store::may_found(const std::filesystem::path& directory) {
 bool Store::is_in(const std::filesystem::path& directory) {
   std::error_code ignored;
   return std::filesystem::exists(directory / database_name, ignored);
+}
+
+std::vector<Address> Store::peers_in(const std::filesystem::path& directory) {
+  if (directory.empty() || !is_in(directory)) return {};
+  std::error_code ignored;
+  std::string copy = std::filesystem::temp_directory_path(ignored) / "rollcall-XXXXXX";
+  if (::mkdtemp(copy.data()) == nullptr) return {};
+  for (const char* const suffix : {"", "-wal"}) {
+    const std::string name = std::string(database_name) + suffix;
+    std::filesystem::copy_file(directory / name, std::filesystem::path(copy) / name, ignored);
+  }
+  std::vector<Address> peers;
+  if (const auto store = open_stopped(copy)) peers = store->peers();
+  std::filesystem::remove_all(copy, ignored);
+  return peers;
 }
 
 std::expected<Store, Error> Store::open_stopped(const std::filesystem::path& directory) {

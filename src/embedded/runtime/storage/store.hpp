@@ -46,6 +46,9 @@ class Store {
   static std::expected<Store, Error> open_stopped(const std::filesystem::path& directory);
   /// Whether an agent has ever opened the directory.
   static bool is_in(const std::filesystem::path& directory);
+  /// The peers() of a directory that a running agent may hold, read from a temporary copy. Empty if
+  /// they cannot be read. Not for a process that has the directory open: it would lose its locks.
+  static std::vector<Address> peers_in(const std::filesystem::path& directory);
   /// Whether it has the founding_file, which save_log() removes.
   static bool may_found(const std::filesystem::path& directory);
   /// Keeps a directory locked that no member has owned yet; made if it is missing.

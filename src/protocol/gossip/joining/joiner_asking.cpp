@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/loopback_rule.hpp"
 #include "base/peer_address.hpp"
 #include "protocol/gossip/joining/joiner.hpp"
 #include "protocol/gossip/membership/lineage.hpp"
@@ -31,6 +32,9 @@ std::string cannot_send_text(const Address& bound, const Address& to) {
 /// Why there is no use in asking there; empty when there is.
 std::string Joiner::why_not(const Address& address) const {
   if (address == context_.config.advertise) return "is this member itself";
+  if (context_.config.stays_on_loopback && !address.is_loopback()) {
+    return "is beyond loopback, and this member has no key; " + std::string(loopback_advice);
+  }
   const auto& bound = context_.config.bound;
   if (bound && !can_send(*bound, address)) return cannot_send_text(*bound, address);
   return {};

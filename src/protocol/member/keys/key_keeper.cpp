@@ -155,6 +155,11 @@ std::expected<KeyRing, Error> KeyKeeper::with(const std::string& text) const {
         refusal("identities need encryption, so it cannot be turned off; restart the members "
                 "without --identity-file first"));
   }
+  if (added->first().is_open() && refuses_open_) {
+    return std::unexpected(
+        refusal("this member is reached beyond loopback, where any host could then join; restart "
+                "the members with --insecure first"));
+  }
   std::vector<Key> keys = now->keys();
   if (now->find(added->first().id) == nullptr) keys.push_back(added->first());
   if (keys.size() > KeyRing::keys_max) {
@@ -204,7 +209,8 @@ std::optional<Error> KeyKeeper::objection_to_use(const KeyChange& wanted,
   });
   if (lacking.empty()) return std::nullopt;
   return refusal(names_text(lacking) + " would be cut off: missing key " + wanted.key +
-                 "; add it to all members first (`rollcall keys add`)");
+                 "; add it to all members first (`rollcall keys add`)" +
+                 (wanted.key == "open" ? "; beyond loopback, they need --insecure for that" : ""));
 }
 
 std::optional<Error> KeyKeeper::objection_to_removal(const KeyChange& wanted,
@@ -405,6 +411,12 @@ bool KeyKeeper::follow(const gossip::MemberTable& members, std::string_view name
   if (lid) lids.push_back(*lid);
   auto keys = seal::unpack_keys(*parcel, told.number, lids, cluster_);
   if (!keys) return false;
+  if (refuses_open_ && keys->accepts_open()) {
+    std::vector<Key> secret = keys->keys();
+    std::erase_if(secret, [](const Key& key) { return key.is_open(); });
+    if (secret.empty()) return false;
+    keys = KeyRing(std::move(secret));
+  }
   auto removed = id_set(fact(members, *slot, removed_fact).value_or(""));
   // An outdated change may be older than the key in use, which this member could never get back.
   const std::uint32_t in_use = own->first().id;

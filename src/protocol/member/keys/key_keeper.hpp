@@ -41,6 +41,9 @@ class KeyKeeper {
         name_(std::move(name)),
         identity_(std::move(identity)) {}
 
+  /// From now on `open` cannot be added here, and is left out of the changes that are followed.
+  void refuse_open() { refuses_open_ = true; }
+
   /// Makes the change here. The facts to tell are others then.
   std::expected<void, Error> change(const KeyChange& wanted, const gossip::MemberTable& members,
                                     std::uint64_t unix_milliseconds);
@@ -110,6 +113,7 @@ class KeyKeeper {
   std::set<std::string, std::less<>> removed_;
   std::string parcel_;  // empty unless the latest change was made here
   bool is_saved_ = true;
+  bool refuses_open_ = false;
 };
 
 }  // namespace rollcall::member

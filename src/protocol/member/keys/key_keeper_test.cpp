@@ -113,6 +113,21 @@ TEST_F(KeyKeeperTest, ChangesTheKeyOfAllInThreeSteps) {
               HasSubstr("allowed: " + text_two));
 }
 
+TEST_F(KeyKeeperTest, AMemberThatRefusesOpenKeepsAKeyWhateverTheOthersDo) {
+  for (const std::string& name : {"a"_host, "b"_host}) start(name, seal::key_one);
+  hosts_.at("b"_host).keeper.refuse_open();
+
+  EXPECT_THAT(change("b"_host, {.step = KeyStep::add, .key = "open"}), HasSubstr("--insecure"));
+  for (const KeyChange& step :
+       {KeyChange{.step = KeyStep::add, .key = "open"},
+        KeyChange{.step = KeyStep::use, .key = "open", .cut_off = {"b"_host}},
+        KeyChange{.step = KeyStep::remove, .key = text_one, .cut_off = {"b"_host}}}) {
+    EXPECT_EQ(change("a"_host, step), "");
+    spread();
+    EXPECT_THAT(keys("b"_host), ElementsAre(text_one));
+  }
+}
+
 TEST_F(KeyKeeperTest, AMemberWithoutADataDirectoryDoesNotGoBackToAnOutdatedChange) {
   for (const std::string& name : {"a"_host, "b"_host}) start(name, seal::key_one);
   ASSERT_EQ(change("a"_host, {.step = KeyStep::use, .key = text_one}), "");

@@ -26,6 +26,7 @@ KeyRotation::KeyRotation(Context& context, const KeySetup& setup,
   if (!setup.keys) return;
   keeper_.emplace(setup.keys, context.node().config().cluster, context.node().config().name,
                   identity);
+  if (setup.refuses_open) keeper_->refuse_open();
   is_file_outdated_ = !is_mutant(Mutant::key_changes_forgotten) && keeper_->restore(setup.changes);
   first_key_ = keeper_->keys()->first().id;
 }

@@ -18,6 +18,8 @@ struct KeySetup {
   bool has_file = false;
   /// PersistKeyChanges of an earlier process.
   std::string changes = {};
+  /// True if other hosts reach this member and it is not `insecure`: see KeyKeeper::refuse_open().
+  bool refuses_open = false;
 };
 
 /// Puts the keys that KeyKeeper decides on into use, into their file and into this member's facts.
