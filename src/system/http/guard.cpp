@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "system/http/guard.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "base/address.hpp"
 
 namespace rollcall::http {
@@ -14,8 +17,10 @@ bool is_loopback(const std::string& host) {
   return address && address->is_loopback();
 }
 
-bool is_local_name(std::string_view host) {
-  return equals_ignoring_case(host, "localhost") || equals_ignoring_case(host, "localhost.");
+bool is_same_name(std::string_view one, std::string_view other) {
+  if (one.ends_with('.')) one.remove_suffix(1);
+  if (other.ends_with('.')) other.remove_suffix(1);
+  return equals_ignoring_case(one, other);
 }
 
 /// The host and port of "http://host:port/…"; all of it when it has no scheme, as in "null".
@@ -40,7 +45,9 @@ std::string_view foreign_header(const Request& request) {
 
 }  // namespace
 
-Guard::Guard(std::string_view bound_address) : bound_address_(bound_address) {
+Guard::Guard(std::string_view bound_address, OwnNames own_names)
+    : bound_address_(bound_address),
+      own_names_(std::move(own_names)) {
   if (const auto bound = parse_host_port(bound_address, http_port)) {
     bound_host_ = bound->host;
     is_loopback_ = is_loopback(bound->host);
@@ -48,21 +55,32 @@ Guard::Guard(std::string_view bound_address) : bound_address_(bound_address) {
 }
 
 bool Guard::is_own_host(std::string_view host_header) const {
-  if (host_header == bound_address_) return true;
+  if (host_header == bound_address_ || (!is_loopback_ && !own_names_)) return true;
   const auto host = parse_host_port(host_header, http_port);
   if (!host) return false;
-  return host->host == bound_host_ || is_local_name(host->host) || is_loopback(host->host);
+  if (is_same_name(host->host, "localhost")) return true;
+  if (is_loopback_ || !own_names_) return is_loopback(host->host);
+  return parse_address(to_text(*host)) ||
+         std::ranges::any_of(*own_names_,
+                             [&](const std::string& own) { return is_same_name(host->host, own); });
+}
+
+/// The server's names are not told, because the page that asks can read the answer.
+std::string Guard::allowed_hosts() const {
+  if (is_loopback_) {
+    return "listens on " + bound_host_ + "; allowed: localhost and loopback addresses";
+  }
+  return "asks for no token; allowed: IP addresses, localhost, its host's name and its member's "
+         "name. With a token-file, it answers to any name";
 }
 
 std::optional<Problem> Guard::objection(const Request& request, Access access) const {
   const auto host = request.header("Host");
-  if (is_loopback_ && host && !is_own_host(*host)) {
+  if (host && !is_own_host(*host)) {
     return Problem{.status = 403,
                    .code = "foreign-host",
-                   .message = "'" + std::string(*host) +
-                              "' is not a name of this server, which listens on " + bound_host_ +
-                              "; allowed: localhost and "
-                              "loopback addresses",
+                   .message = "'" + std::string(*host) + "' is not a name of this server, which " +
+                              allowed_hosts(),
                    .field = "Host"};
   }
   if (access != Access::changes) return std::nullopt;

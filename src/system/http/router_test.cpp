@@ -216,7 +216,7 @@ class OpenRouterTest : public RouterTest {
   OpenRouterTest() : RouterTest("0.0.0.0:7480") {}
 };
 
-TEST_F(OpenRouterTest, AnswersToAnyNameWhereOthersMayConnect) {
+TEST_F(OpenRouterTest, AnswersToAnyNameWhereOthersMayConnectWithAToken) {
   EXPECT_EQ(ask("GET", "/things", {{"Host", "node1.example:7480"}})->status, 200U);
   EXPECT_EQ(
       ask("POST", "/act", {{"Host", "node1.example"}, {"Origin", "http://evil.example"}})->status,

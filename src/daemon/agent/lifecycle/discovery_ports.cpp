@@ -71,7 +71,7 @@ void DiscoveryPorts::start_dns(const Host& host, const schema::Settings& setting
 void DiscoveryPorts::start_consul(const Host& host, const schema::Settings& settings) {
   audit_ = std::make_unique<Audit>(host.log);
   consul::ConsulApi::Setup setup{.place = {.datacenter = settings.cluster},
-                                 .guard = http::Guard(consul_server_->address()),
+                                 .guard = http::Guard(consul_server_->address(), host.own_names),
                                  .knows_services = host.knows_services,
                                  .audit = audit_.get()};
   if (!settings.token_file.empty()) {

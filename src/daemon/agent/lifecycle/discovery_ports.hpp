@@ -16,6 +16,7 @@
 #include "daemon/agent/telemetry/token_traffic.hpp"
 #include "daemon/discovery/dns_server.hpp"
 #include "daemon/discovery/group_leaders.hpp"
+#include "system/http/guard.hpp"
 #include "system/http/server.hpp"
 
 namespace rollcall::agent {
@@ -46,6 +47,7 @@ class DiscoveryPorts {
     http::Policy policy;
     TokenTraffic& traffic;
     TokenLog& token_log;
+    http::Guard::OwnNames own_names;
   };
   void start(const Host& host, const schema::Settings& settings);
   /// Null if Consul's API is off.

@@ -12,6 +12,7 @@
 #include "daemon/agent/api/api.hpp"
 #include "daemon/agent/api/route_work.hpp"
 #include "daemon/agent/auth/key_file_check.hpp"
+#include "daemon/agent/auth/own_names.hpp"
 #include "daemon/agent/config/own_address.hpp"
 #include "daemon/agent/lifecycle/start_log.hpp"
 #include "daemon/agent/telemetry/event_fields.hpp"
@@ -123,6 +124,7 @@ http::Limits api_limits(const Settings& settings) {
 std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
     Config config, std::vector<std::string> seeds, Log& log, MainLoop& loop) {
   const http::Limits limits = api_limits(config.settings);
+  auto own_names = own_names_of(config.settings);
   std::unique_ptr<http::Server> server;
   if (!config.settings.http.empty()) {
     auto bound = http::Server::bind(config.settings.http, limits);
@@ -157,6 +159,7 @@ std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
   std::unique_ptr<RunningAgent> running(
       new RunningAgent(std::move(config), std::move(seeds), std::move(*agent), log, loop));
   running->ports_ = std::move(*ports);
+  running->own_names_ = std::move(own_names);
   if (server) running->serve(std::move(server));
   if (identity) running->use_tls(*identity);
   running->begin_to_answer();
@@ -209,7 +212,7 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
       .monitor = &monitor_,
       .limits = &limits_,
       .socket_file = config_.get()->settings.http_socket};
-  router_.emplace(make_api(context, http::Guard(server_->address())));
+  router_.emplace(make_api(context, http::Guard(server_->address(), own_names_)));
   if (!sign_in_) return;
   router_->set_gate([this](const http::Request& request, http::Right needed) {
     auto refusal = sign_in_->objection(request, needed, Clock::now());
@@ -289,7 +292,8 @@ void RunningAgent::begin_to_answer() {
                 .log = queued_log_,
                 .policy = {.on_overload = on_overload},
                 .traffic = traffic_,
-                .token_log = token_log_},
+                .token_log = token_log_,
+                .own_names = own_names_},
                config->settings);
   if (!server_) return;
   traffic_.start(*server_, TokenTraffic::Api::rollcall,

@@ -138,6 +138,7 @@ class RunningAgent {
   /// The log has no other member, as after `recover`, so the peers that it remembers do not count.
   std::atomic<bool> is_whole_cluster_ = false;
   Metrics metrics_;
+  http::Guard::OwnNames own_names_;
   std::optional<http::Router> router_;
   std::optional<TokenGate> gate_;
   std::optional<SignIn> sign_in_;
