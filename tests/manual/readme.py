@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Types one of the README's ways to a cluster of three machines, on hosts with the given names.
 
-Then a service is registered on each machine, one agent is killed, and the others must list it as
-failed and find the service on themselves only.
+Then a service is registered on each machine, and the README's job is started. The machine that runs
+it is unplugged. The others must list it as failed, find the service on themselves only, and take
+over the job.
 """
 import argparse
 import json
@@ -19,12 +20,13 @@ from cluster import type_all
 from machines import NAMES, SOURCE, Machine, Machines
 
 PATIENCE_SECONDS = 60
+JOB_LOG = "/var/log/job.log"
 Hosts = dict[str, Machine]
 
 
-def block_with(text: str) -> str:
-    """The README's one block of commands that has this text."""
-    blocks = re.findall(r"```sh\n(.*?)```", (SOURCE / "README.md").read_text(), re.DOTALL)
+def block_with(text: str, page: str = "README.md") -> str:
+    """The page's one block of commands that has this text."""
+    blocks = re.findall(r"```sh\n(.*?)```", (SOURCE / page).read_text(), re.DOTALL)
     [block] = [one for one in blocks if text in one]
     return str(block).strip()
 
@@ -48,20 +50,17 @@ def over_ssh(hosts: Hosts) -> None:
 
 
 def with_init(hosts: Hosts) -> None:
-    init, agent = block_with("rollcall init").splitlines()
     first, *others = hosts.values()
-    [join] = re.findall(r"rollcall init --join .*", output_of(first, init))
-    key = first.files("/etc/rollcall/cluster.key").read_text().strip()
-    start_agent(first, agent)
+    output_of(first, block_with("rollcall init\n"))
     for machine in others:
-        output_of(machine, f"echo {key} | {join}")
-        start_agent(machine, agent)
+        output_of(machine, block_with("rollcall init --join").replace("db1", next(iter(hosts))))
 
 
 def same_line(hosts: Hosts) -> None:
+    """The security page's way for a trusted network."""
     for machine in hosts.values():
-        start_agent(machine, block_with("rollcall agent --data-dir"))
-    output_of(next(iter(hosts.values())), block_with("rollcall bootstrap"))
+        start_agent(machine, block_with("rollcall agent --insecure", "SECURITY.md"))
+    output_of(next(iter(hosts.values())), "rollcall bootstrap")
 
 
 WAYS: dict[str, Callable[[Hosts], None]] = {
@@ -83,6 +82,20 @@ def await_answer(machine: Machine, path: str, field: str, keys: list[str],
         time.sleep(0.1)
 
 
+def await_worker(hosts: Hosts) -> tuple[str, int]:
+    """The one host whose job has printed something, and its token."""
+    end = time.monotonic() + PATIENCE_SECONDS
+    while True:
+        said = {name: machine.files(JOB_LOG).read_text() for name, machine in hosts.items()}
+        working = [(name, int(found[1])) for name, text in said.items()
+                   if (found := re.search(r"working with token (\d+)\n", text))]
+        if len(working) == 1:
+            return working[0]
+        if working or time.monotonic() > end:
+            sys.exit(f"not exactly one job works: {said}")
+        time.sleep(0.1)
+
+
 def inside(options: argparse.Namespace, place: pathlib.Path) -> None:
     machines = Machines(place, options.program.resolve())
     machines.replace()
@@ -101,14 +114,20 @@ def inside(options: argparse.Namespace, place: pathlib.Path) -> None:
         type_all(machine, "token=/etc/rollcall/operator.token",
                  '[ ! -e $token ] || export ROLLCALL_TOKEN="$(cat $token)"',
                  "rollcall health ready --wait 60s", "rollcall service register web --port 80")
-    *others, victim = hosts
-    # The machine's own processes only: it has a process namespace.
-    type_all(hosts[victim], "kill -KILL $(pidof rollcall)")
+    ready, job = block_with("rollcall group lead").splitlines()
+    for machine in hosts.values():
+        type_all(machine, ready, f": >{JOB_LOG}", f"{job} >>{JOB_LOG} 2>&1 &")
+    victim, token = await_worker(hosts)
+    others = [name for name in hosts if name != victim]
+    type_all(hosts[victim], "ip link set eth0 down")
     for name in others:
         await_answer(hosts[name], "/v1/members", "members", ["name", "state"],
                      [[victim, "failed"], *([one, "alive"] for one in others)])
         await_answer(hosts[name], "/v1/services/web", "instances", ["member"],
                      [[one] for one in others])
+    _, next_token = await_worker({name: hosts[name] for name in others})
+    if next_token <= token:
+        sys.exit(f"the token went from {token} to {next_token}")
 
 
 def main() -> int:
