@@ -32,7 +32,8 @@ struct ServiceEvent {
 
 /// One thing that happened, as this member saw it.
 struct Event {
-  /// 1 for the first event since the agent started, then without gaps.
+  /// Counts on without gaps from the agent's start time, in microseconds since 1970. So an index
+  /// from before a restart is never taken for a later one.
   std::uint64_t index = 0;
   EventType type{};
   std::chrono::system_clock::time_point time = {};

@@ -25,6 +25,10 @@ std::string joined(Items&& items, std::string_view between = ", ", TextOf text_o
   return text;
 }
 
+/// For a reader of events whose index is from an earlier process.
+inline constexpr std::string_view restart_gap_text =
+    "the agent was restarted, so events may be missing";
+
 /// How many names a sentence has at most, so that it does not grow with the cluster.
 inline constexpr std::size_t named_max = 5;
 /// "n1, n2, n3, n4, n5 and 7 others".

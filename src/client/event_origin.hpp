@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "base/phrases.hpp"
 #include "client/api/types/status.hpp"
 #include "rollcall/candidate.hpp"
 
@@ -39,7 +40,7 @@ class EventOrigin {
              ", which has its own event numbers; some may be missing";
     }
     if (!is_new_process(status)) return std::nullopt;
-    return "the agent was restarted, and its event numbers start at 1 again";
+    return std::string(restart_gap_text);
   }
 
  private:

@@ -25,7 +25,7 @@ std::vector<Json> lines_of(const std::string& text) {
   return lines;
 }
 
-/// "1 2 3 …" without a hole, beginning where it should.
+/// Without a hole, beginning where it should.
 void expect_consecutive(const std::vector<Json>& events, std::uint64_t first) {
   for (const Json& event : events) EXPECT_EQ(event["index"], first++) << event.dump();
 }
@@ -55,27 +55,32 @@ class EventsTest : public ProcessTest {
   std::unique_ptr<Child> child_;
 };
 
-TEST_F(EventsTest, AreNumberedFromOneAndReadFromAnyIndex) {
+TEST_F(EventsTest, AreNumberedWithoutAGapAndReadFromAnyIndex) {
   const auto cluster = start_cluster(3);
 
   const std::vector<Json> all = cluster[0]->events();
   ASSERT_GE(all.size(), 2U);
-  expect_consecutive(all, 1);
+  const auto first = all.front()["index"].get<std::uint64_t>();
+  expect_consecutive(all, first);
 
-  const RunResult rest =
-      rollcall({"events", "--no-follow", "--since", "1", "--json", "--http", cluster[0]->http()});
+  const RunResult rest = rollcall({"events", "--no-follow", "--since", std::to_string(first),
+                                   "--json", "--http", cluster[0]->http()});
   EXPECT_EQ(rest.status, 0) << rest.err;
   const std::vector<Json> later = lines_of(rest.out);
   ASSERT_GE(later.size(), all.size() - 1);
-  expect_consecutive(later, 2);
+  expect_consecutive(later, first + 1);
 
-  // An index from the future is one from before a restart.
-  const RunResult from_before = rollcall(
-      {"events", "--no-follow", "--since", "1000000", "--json", "--http", cluster[0]->http()});
-  EXPECT_EQ(from_before.status, 0) << from_before.err;
-  EXPECT_THAT(from_before.err, HasSubstr("after a restart"));
-  expect_consecutive(lines_of(from_before.out), 1);
-  EXPECT_GE(lines_of(from_before.out).size(), all.size());
+  // An index from before a restart is lower, unless the clock was set back.
+  for (const auto& [since, remark] :
+       {std::pair(first - 1000, "no longer kept"), {first + 1'000'000, "the newest event is"}}) {
+    const RunResult from_before =
+        rollcall({"events", "--no-follow", "--since", std::to_string(since), "--json", "--http",
+                  cluster[0]->http()});
+    EXPECT_EQ(from_before.status, 0) << from_before.err;
+    EXPECT_THAT(from_before.err, HasSubstr(remark));
+    expect_consecutive(lines_of(from_before.out), first);
+    EXPECT_GE(lines_of(from_before.out).size(), all.size());
+  }
 }
 
 TEST_F(EventsTest, AreFollowedAsTheyHappen) {
@@ -88,7 +93,7 @@ TEST_F(EventsTest, AreFollowedAsTheyHappen) {
 
   EXPECT_TRUE(eventually([&] { return has_printed("member-failed", host_name(3)); }))
       << out() << err();
-  expect_consecutive(lines_of(out()), 1);
+  expect_consecutive(lines_of(out()), cluster[0]->events().at(0)["index"].get<std::uint64_t>());
   EXPECT_TRUE(follower.is_running());
 }
 

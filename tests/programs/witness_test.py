@@ -408,6 +408,21 @@ class Witnesses(unittest.TestCase):
         self.hold(NEXT, access)
         self.expect_kept()
 
+    def test_an_index_from_before_a_restart_skips_no_event(self):
+        before = self.here.ask("GET", "/v1/status")[1]["event_index"]
+        self.here.stop()
+        self.here.start()
+        client = self.here.client()
+        for number in range(50):
+            client.send_event(f"deploy-{number}")
+
+        after, whole = (self.here.ask("GET", f"/v1/events?follow=false&since={since}")[1]
+                        for since in (before, 0))
+
+        self.assertEqual((after["gap"], whole["gap"]), (True, False))
+        self.assertEqual(after["events"][0], whole["events"][0])
+        self.assertLess(after["events"][-1]["index"], 2**53)
+
     def test_watches_and_calls_outlast_a_restart(self):
         client, elsewhere = self.here.client(), self.other.client()
         events, groups, web = client.events(), client.watch_group(self.group), client.watch("web")
@@ -422,7 +437,9 @@ class Witnesses(unittest.TestCase):
         self.assertEqual(next(groups).leader, FIRST)
         self.assertEqual(next(web)[0].port, 443)
         next(event for event in events if "was restarted" in event.message)
-        for index, event in enumerate(events, 1):
+        oldest = next(events)
+        self.assertEqual(oldest.index, next(client.events(0)).index)
+        for index, event in enumerate(events, oldest.index + 1):
             self.assertEqual(event.index, index)
             if event.user:
                 break

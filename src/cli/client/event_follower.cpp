@@ -61,7 +61,7 @@ class EventFollower {
     } else if (newest_ < last_) {
       terminal::remark("events", "the newest event is " + std::to_string(newest_) + ", not " +
                                      std::to_string(last_) +
-                                     ": after a restart, event numbers start at 1 again");
+                                     ", so all that the agent has are shown");
       last_ = 0;
     }
     origin_.emplace(*status, asked_at);

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "base/phrases.hpp"
 #include "client/api/types/events.hpp"
 #include "daemon/agent/api/call.hpp"
 #include "embedded/runtime/node/member_services.hpp"
@@ -92,8 +93,8 @@ class EventSource final : public http::StreamSource {
     http::append_comment(
         out, "events after " + std::to_string(at_) + "; the newest is " + std::to_string(newest));
     if (at_ <= newest) return;
-    // An index from the future is one from before a restart.
-    append_gap(out, {at_, 0, "the agent was restarted, and its event numbers start at 1 again"});
+    // An index from the future is one from before a restart with a slower clock.
+    append_gap(out, {at_, 0, std::string(restart_gap_text)});
     at_ = 0;
   }
 
@@ -131,7 +132,7 @@ class EventSource final : public http::StreamSource {
 };
 
 http::Response kept_events(const AgentPort& agent, std::uint64_t since, const NameScope& scope) {
-  // An index from the future is one from before a restart: all that is kept comes after it.
+  // An index from the future is one from before a restart with a slower clock.
   const bool is_from_before = since > agent.status().event_index;
   EventBatch batch = agent.events_since(is_from_before ? 0 : since, answer_events_max);
   api::EventList list{.gap = batch.gap || is_from_before};

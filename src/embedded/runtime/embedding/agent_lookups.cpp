@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <future>
 
+#include "base/phrases.hpp"
 #include "base/schema/errors.hpp"
 #include "client/lease/turns.hpp"
 #include "embedded/runtime/embedding/agent_impl.hpp"
@@ -56,6 +57,13 @@ void report_instances(runtime::NoticeBoard& board, const std::string& service,
 void report_events(runtime::EventLog& log, std::uint64_t& since,
                    const std::function<void(const Event&)>& callback, const std::stop_token& stop) {
   constexpr std::size_t batch_max = 256;
+  if (since < log.start() || since > log.newest()) {
+    since = log.start();
+    io::call_shielded(callback, Event{.index = since,
+                                      .type = EventType::protocol_warning,
+                                      .time = std::chrono::system_clock::now(),
+                                      .message = std::string(restart_gap_text)});
+  }
   io::Wakeup news;
   const Subscription waker = log.on_append([&news] { news.notify(); });
   while (!stop.stop_requested()) {
@@ -178,9 +186,7 @@ std::expected<Subscription, Error> Agent::watch_events(std::optional<std::uint64
                                                        std::function<void(const Event&)> callback) {
   if (impl_->is_closed()) return std::unexpected(closed_error());
   const auto log = impl_->board()->shared_events();
-  const std::uint64_t newest = log->newest();
-  // An index from the future is one from before a restart.
-  std::uint64_t from = since > newest ? 0 : since.value_or(newest);
+  std::uint64_t from = since == 0U ? log->start() : since.value_or(log->newest());
   return io::in_background(impl_->closing(),
                            [log, from, callback = std::move(callback)](const auto& stop) mutable {
                              report_events(*log, from, callback, stop);

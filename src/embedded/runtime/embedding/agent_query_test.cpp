@@ -94,7 +94,7 @@ TEST_F(AgentQueryTest, EveryMemberGivesAnAccountOfItself) {
   ASSERT_EQ(accounts.size(), 3U);
   for (const std::string& account : accounts) {
     EXPECT_THAT(account, AllOf(HasSubstr(R"(answered: {"time_us":)"), HasSubstr(R"("cpu_us":)"),
-                               HasSubstr(R"("has_all_events":true,"events":[{"index":1,)")));
+                               HasSubstr(R"("has_all_events":true,"events":[{"index":)")));
   }
   EXPECT_THAT(accounts[0], HasSubstr(R"("type":"member-join","member":"<b>","id":")"_named +
                                      agents_[0].members().find("b"_host)->id + '"'));

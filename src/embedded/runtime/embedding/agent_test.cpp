@@ -470,6 +470,7 @@ TEST_F(AgentTest, CountsStreamsOfAnotherVersionAndOfAnotherCluster) {
 TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
   constexpr std::size_t others = 2500;  // lists of so many are made now and then
   Agent a = start("a"_host);
+  const std::uint64_t before = a.status().event_index;
   std::atomic<bool> is_in_step = true;
   const auto waker = a.on_new_events([&] {
     // What an event tells is in the list by the time it can be read.
@@ -506,7 +507,7 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
   }));
 
   // The list is there before the events.
-  EXPECT_TRUE(io::eventually([&] { return a.status().event_index >= others; }));
+  EXPECT_TRUE(io::eventually([&] { return a.status().event_index >= before + others; }));
   EXPECT_TRUE(is_in_step);
 }
 

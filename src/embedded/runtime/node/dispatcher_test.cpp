@@ -15,7 +15,7 @@ class DispatcherTest : public testing::Test {
  protected:
   void append(std::size_t count) { log_->append(std::vector<NewEvent>(count)); }
 
-  std::shared_ptr<EventLog> log_ = std::make_shared<EventLog>(8);
+  std::shared_ptr<EventLog> log_ = std::make_shared<EventLog>(8, WallTime());
   std::optional<Dispatcher> dispatcher_{log_};
 };
 

@@ -31,6 +31,11 @@ std::size_t memory_of_tags(const Tags& tags) {
   return bytes;
 }
 
+EventLog::EventLog(std::size_t kept_max, WallTime started)
+    : kept_max_(kept_max),
+      start_(static_cast<std::uint64_t>(std::max(started, WallTime()).time_since_epoch() /
+                                        std::chrono::microseconds(1))) {}
+
 void EventLog::append(std::vector<NewEvent> events) {
   if (events.empty()) return;
   keep(std::move(events));
@@ -71,7 +76,8 @@ std::uint64_t EventLog::newest() const {
 EventBatch EventLog::since(std::uint64_t since, std::size_t max) const {
   EventBatch batch;
   std::unique_lock lock(mutex_);
-  if (since >= newest_) return batch;
+  if (since == 0) since = start_;
+  if (since >= newest_ || events_.empty()) return batch;
   const std::uint64_t oldest = newest_ - events_.size() + 1;
   batch.gap = since + 1 < oldest;
   const std::uint64_t first = std::max(since + 1, oldest);

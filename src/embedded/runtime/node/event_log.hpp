@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/wall_time.hpp"
 #include "embedded/runtime/node/packed_event.hpp"
 #include "rollcall/agent.hpp"
 #include "rollcall/event.hpp"
@@ -32,7 +33,8 @@ std::size_t memory_of_tags(const Tags& tags);
 
 /// The newest events of one member, numbered, for readers that come and go.
 ///
-/// Order:   indexes start at 1 and have no gap.
+/// Order:   indexes count on without a gap from the start time in microseconds, so those of an
+///          earlier process are lower. They stay below 2^53 until the year 2255.
 /// Limits:  the kept_max newest events, in bytes_per_event each on average or bytes_min in
 ///          all; older ones are forgotten.
 /// Threads: any; no reader waits longer than it takes to copy pointers. Wakers run on the thread
@@ -42,7 +44,7 @@ class EventLog {
   static constexpr std::size_t bytes_per_event = 1536;
   static constexpr std::size_t bytes_min = std::size_t{6} << 20U;
 
-  explicit EventLog(std::size_t kept_max) : kept_max_(kept_max) {}
+  EventLog(std::size_t kept_max, WallTime started);
 
   /// Numbers and keeps the events, then wakes.
   void append(std::vector<NewEvent> events);
@@ -50,9 +52,12 @@ class EventLog {
   /// For readers who wait for something that is no event.
   void wake() { wakers_.call(); }
 
-  /// 0 before the first event.
+  /// The index before that of the first event.
+  [[nodiscard]] std::uint64_t start() const { return start_; }
+  /// start() before the first event.
   [[nodiscard]] std::uint64_t newest() const;
-  /// Events with an index above since, at most max; gap tells that some were forgotten.
+  /// Events with an index above since, at most max; gap tells that some were forgotten. 0 stands
+  /// for start().
   [[nodiscard]] EventBatch since(std::uint64_t since, std::size_t max) const;
 
   /// Calls back after each append() for as long as the subscription lives.
@@ -70,10 +75,11 @@ class EventLog {
   void keep(std::vector<NewEvent> events);
 
   std::size_t kept_max_;
+  std::uint64_t start_;
   std::mutex append_mutex_;  // guards last_view_, and is taken before mutex_
   std::shared_ptr<const PackedView> last_view_;
   mutable std::mutex mutex_;
-  std::uint64_t newest_ = 0;
+  std::uint64_t newest_ = start_;
   std::deque<std::shared_ptr<const Kept>> events_;
   /// By index modulo the size. Readers share an unpacked event while one of them holds it.
   mutable std::array<std::weak_ptr<const Event>, 64> in_use_;

@@ -18,8 +18,19 @@ std::vector<std::uint64_t> indexes(const EventBatch& batch) {
   return all;
 }
 
-TEST(EventLogTest, NumbersFromOneWithoutAGap) {
-  EventLog log(10);
+TEST(EventLogTest, AnIndexFromBeforeItsStartHasAGap) {
+  EventLog log(100, WallTime(std::chrono::milliseconds(1)));
+  log.append(events(12));
+
+  EXPECT_TRUE(log.since(9, 100).gap);
+  EXPECT_EQ(indexes(log.since(9, 2)), (std::vector<std::uint64_t>{1001, 1002}));
+  EXPECT_FALSE(log.since(0, 100).gap);
+  EXPECT_FALSE(log.since(1000, 100).gap);
+  EXPECT_EQ(log.since(0, 100).events.size(), 12U);
+}
+
+TEST(EventLogTest, NumbersFromItsStartWithoutAGap) {
+  EventLog log(10, WallTime());
   EXPECT_EQ(log.newest(), 0U);
 
   log.append(events(2));
@@ -33,7 +44,7 @@ TEST(EventLogTest, NumbersFromOneWithoutAGap) {
 }
 
 TEST(EventLogTest, ReadersShareAnEventWhileOneHoldsIt) {
-  EventLog log(100);
+  EventLog log(100, WallTime());
   log.append(events(100));
 
   const EventBatch held = log.since(90, 100);
@@ -43,14 +54,14 @@ TEST(EventLogTest, ReadersShareAnEventWhileOneHoldsIt) {
 }
 
 TEST(EventLogTest, GivesNoMoreThanAskedFor) {
-  EventLog log(10);
+  EventLog log(10, WallTime());
   log.append(events(5));
 
   EXPECT_EQ(indexes(log.since(1, 2)), (std::vector<std::uint64_t>{2, 3}));
 }
 
 TEST(EventLogTest, SaysWhenSomeWereForgotten) {
-  EventLog log(3);
+  EventLog log(3, WallTime());
   log.append(events(5));
 
   EXPECT_TRUE(log.since(0, 100).gap);
@@ -60,7 +71,7 @@ TEST(EventLogTest, SaysWhenSomeWereForgotten) {
 }
 
 TEST(EventLogTest, WakesForAsLongAsTheSubscriptionLives) {
-  EventLog log(10);
+  EventLog log(10, WallTime());
   int wakes = 0;
   {
     const Subscription subscription = log.on_append([&wakes] { ++wakes; });
@@ -74,7 +85,7 @@ TEST(EventLogTest, WakesForAsLongAsTheSubscriptionLives) {
 }
 
 TEST(EventLogTest, AWakerMayEndItselfAndAskForMore) {
-  EventLog log(10);
+  EventLog log(10, WallTime());
   Subscription subscription;
   std::vector<std::uint64_t> seen;
   subscription = log.on_append([&] {
@@ -89,7 +100,7 @@ TEST(EventLogTest, AWakerMayEndItselfAndAskForMore) {
 }
 
 TEST(EventLogMemory, LargeEventsAreForgottenSooner) {
-  EventLog log(4096);
+  EventLog log(4096, WallTime());
   const NewEvent large{.event = {.member = {.tags = {{"routes", std::string(60'000, 'x')}}}}};
   for (int i = 0; i < 300; ++i) log.append({large});
   const EventBatch batch = log.since(0, 4096);

@@ -51,7 +51,7 @@ class NoticeBoard {
  public:
   NoticeBoard(std::size_t events_kept, bool events_list_services)
       : events_list_services_(events_list_services),
-        events_(std::make_shared<EventLog>(events_kept)),
+        events_(std::make_shared<EventLog>(events_kept, std::chrono::system_clock::now())),
         started_(io::SteadyClock::now()) {}
 
   void set_members(MemberList members) {
