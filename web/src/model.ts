@@ -14,7 +14,7 @@ import {
   type Suspects,
 } from './api';
 
-/** An event, and in which life of the agent it was told: indexes begin at 1 with each. */
+/** An event, and in which life of the agent it was told. */
 export interface Told extends AgentEvent {
   life: string;
 }
