@@ -85,8 +85,9 @@ class OwnedShard {
   std::uint64_t token_;
 };
 
-/// Works on one shard until wait_stop() is true. Its return releases the shard. If it throws, that
-/// is reported on standard error, and it is called again after a pause that doubles up to 30 s.
+/// Works on one shard until wait_stop() is true. Its end releases the shard. An exception is
+/// reported on standard error. If the shard then comes back, the function is called again after a
+/// pause that doubles up to 30 s.
 using ShardWork = std::function<void(const OwnedShard&)>;
 
 /// One of the workers that divide a group's shards; see Client::shards(). The library renews its

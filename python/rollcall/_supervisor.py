@@ -75,7 +75,8 @@ class Supervisor(Generic[S]):
             if error is not None and not is_loss:
                 log.error("the work on shard %d of %s has failed%s", shard.number,
                           self._worker.group,
-                          f"; trying again in {pause_ms / 1000:g} s" if pause_ms else "",
+                          f"; releasing it, and if it comes back, trying again in "
+                          f"{pause_ms / 1000:g} s" if pause_ms else "",
                           exc_info=error)
         finally:
             self._running.discard(shard)

@@ -113,6 +113,20 @@ class Threads(unittest.TestCase):
         self.assertEqual([passes_check(shard) for shard in (*self.calls, attempts[0][1])],
                          [True, True, False])
 
+    def test_a_function_that_raises_gives_its_shard_to_another_worker(self):
+        def work(shard):
+            self.calls.append(shard)
+            self.may_return.wait()
+            raise OSError("the disk is full")
+
+        self.run_shards(work, 1)
+        eventually(lambda: self.calls)
+        other = self.other_worker(1)
+
+        with self.assertLogs("rollcall", "ERROR") as logs:
+            self.may_return.set()
+            eventually(lambda: other.held() and logs.output)
+
     def test_a_thread_that_cannot_start_is_a_failure_of_its_shard(self):
         start, refusals = threading.Thread.start, [RuntimeError("can't start new thread")]
 

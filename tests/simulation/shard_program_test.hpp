@@ -37,8 +37,6 @@ class ShardProgram {
   int poison_attempts = 0;
 
  private:
-  using Outcome = election::ShardLedger::Outcome;
-
   struct Loaded {
     std::uint64_t token = 0;
     Instant ready_at{};
@@ -109,7 +107,7 @@ class ShardProgram {
       const bool is_ready = one.ready_at == Instant();
       if (is_ready &&
           (has_thrown || one.is_stopped || ledger.show_token(shard, now) != one.token)) {
-        ledger.end_work(shard, has_thrown ? Outcome::failed : Outcome::returned, now);
+        ledger.end_work(shard, now);
         next = loaded_.erase(next);
         continue;
       }

@@ -98,7 +98,7 @@ TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterAFunctionHasReturned) {
   run_for(1h);
   EXPECT_FALSE(is_in_group());
 
-  ledger.end_work(7, ShardLedger::Outcome::returned, now_);
+  ledger.end_work(7, now_);
   run_for(1s);
   EXPECT_TRUE(is_in_group());
 }

@@ -196,7 +196,7 @@ void ShardLedger::begin_work(std::uint32_t shard, std::uint64_t token, Instant n
   check_invariants();
 }
 
-Duration ShardLedger::end_work(std::uint32_t shard, Outcome outcome, Instant now) {
+Duration ShardLedger::end_work(std::uint32_t shard, Instant now) {
   if (shard >= records_.size() || records_[shard].working == 0) return {};
   const std::uint64_t worked = std::exchange(records_[shard].working, 0);
   --work_count_;
@@ -211,15 +211,10 @@ Duration ShardLedger::end_work(std::uint32_t shard, Outcome outcome, Instant now
         records_, [](const Record& other) { return other.working != 0 && other.is_ask_told; });
   }
   note_progress(now);
-  Duration backoff{};
-  if (is_valid && outcome == Outcome::failed && !grant->is_asked) {
-    backoff = back_off(shard, now);
-  } else if (is_valid) {
-    release(shard, worked, now);
-  }
+  const bool backs_off = is_valid && release(shard, worked, now) && !grant->is_asked;
   forget(shard, worked);
   check_invariants();
-  return backoff;
+  return backs_off ? records_[shard].backoff : Duration();
 }
 
 void ShardLedger::mark_released(const HeldShard& grant) {
@@ -241,13 +236,12 @@ void ShardLedger::forget(std::uint32_t shard, std::uint64_t token) {
 }
 
 /// It begins anew for a shard that has made no trouble for a while.
-Duration ShardLedger::back_off(std::uint32_t shard, Instant now) {
-  if (is_mutant(ProgramMutant::retries_at_once)) return {};
+void ShardLedger::back_off(std::uint32_t shard, Instant now) {
+  if (is_mutant(ProgramMutant::retries_at_once)) return;
   Record& record = records_[shard];
   if (now - record.backoff_until > 2 * backoff_max) record.backoff = {};
   record.backoff = std::clamp(2 * record.backoff, backoff_min, backoff_max);
   record.backoff_until = now + record.backoff;
-  return record.backoff;
 }
 
 void ShardLedger::check_invariants() const {

@@ -31,12 +31,11 @@ class ShardLedger {
  public:
   /// Of one request.
   static constexpr std::size_t releases_max = 256;
-  /// A shard whose work has failed, or that was given up without an ask, is kept from the program
-  /// for a while. That backoff doubles with each repeat.
+  /// A shard that was given up without an ask, as after a failure, is kept from the program for a
+  /// while if it comes back. That backoff doubles with each repeat.
   static constexpr Duration backoff_min = std::chrono::milliseconds(100);
   static constexpr Duration backoff_max = std::chrono::seconds(30);
 
-  enum class Outcome : std::uint8_t { returned, failed };
   using Tokens = std::map<std::uint32_t, std::uint64_t>;
 
   /// The election must outlive the ledger.
@@ -56,8 +55,9 @@ class ShardLedger {
   /// the program makes progress only if each such function calls show_token(). A function that
   /// outlasts the loss of its shard by a TTL hangs, and its shard is given up if it comes back.
   void begin_work(std::uint32_t shard, std::uint64_t token, Instant now);
-  /// Releases the shard, or returns the backoff after which it is gained again.
-  Duration end_work(std::uint32_t shard, Outcome outcome, Instant now);
+  /// Releases the shard, also after a failure, because another worker may do better. Returns its
+  /// backoff.
+  Duration end_work(std::uint32_t shard, Instant now);
 
   [[nodiscard]] Tokens held(Instant now) const;
   /// 0 if the worker must not work on the shard.
@@ -119,7 +119,7 @@ class ShardLedger {
   void take_gains(std::vector<ShardEvent>& events, Instant now);
   void mark_released(const HeldShard& grant);
   void forget(std::uint32_t shard, std::uint64_t token);
-  Duration back_off(std::uint32_t shard, Instant now);
+  void back_off(std::uint32_t shard, Instant now);
   void check_invariants() const;
 
   Election& election_;

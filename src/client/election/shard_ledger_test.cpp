@@ -15,7 +15,6 @@ class ShardLedgerTest : public testing::Test {
   using Held = std::map<std::uint32_t, std::uint64_t>;
   using Events = std::vector<ShardEvent>;
   using enum ShardEvent::Type;
-  using enum ShardLedger::Outcome;
 
   ShardLedgerTest() {
     serve(owning(5, {{0, 5}, {1, 5}}));
@@ -226,18 +225,18 @@ TEST_F(ShardLedgerTest, SlowsAShardThatKeepsComingBack) {
                                           12800ms, 25600ms, 30s, 30s}));
 }
 
-TEST_F(ShardLedgerTest, KeepsAShardWhoseWorkHasFailedUntilItIsAskedFor) {
+TEST_F(ShardLedgerTest, ReleasesAShardWhoseWorkHasFailedAndPausesIfItComesBack) {
   ledger_.begin_work(1, 5, now_);
-  EXPECT_EQ(ledger_.end_work(1, failed, now_), 100ms);
-  EXPECT_EQ(ledger_.next_request_at(), never);
-  wait(100ms);
-  EXPECT_EQ(ledger_.take(now_), (Events{{gained, 1, 5}}));
-  ledger_.begin_work(1, 5, now_);
-  EXPECT_EQ(ledger_.end_work(1, failed, now_), 200ms);
-
-  election_.on_position(owning(6, {{0, 5}, {1, 5, true}}), now_);
-
+  EXPECT_EQ(ledger_.end_work(1, now_), 100ms);
   EXPECT_EQ(ledger_.send().shards, (std::vector<HeldShard>{{1, 5}}));
+
+  ledger_.on_answer(owning(6, {{0, 5}, {1, 6}}), now_);
+
+  EXPECT_EQ(ledger_.take(now_), Events());
+  wait(100ms);
+  EXPECT_EQ(ledger_.take(now_), (Events{{gained, 1, 6}}));
+  ledger_.begin_work(1, 6, now_);
+  EXPECT_EQ(ledger_.end_work(1, now_), 200ms);
 }
 
 TEST_F(ShardLedgerTest, TheReturnOfTheWorkIsTheRelease) {
@@ -245,7 +244,7 @@ TEST_F(ShardLedgerTest, TheReturnOfTheWorkIsTheRelease) {
   election_.on_position(owning(6, {{0, 5}, {1, 5, true}}), now_);
   EXPECT_EQ(ledger_.next_request_at(), never);
 
-  EXPECT_EQ(ledger_.end_work(1, returned, now_), 0s);
+  EXPECT_EQ(ledger_.end_work(1, now_), 0s);
 
   EXPECT_EQ(ledger_.send().shards, (std::vector<HeldShard>{{1, 5}}));
 }
@@ -258,7 +257,7 @@ TEST_F(ShardLedgerTest, AfterAnOutageAShardIsGainedAgainOnlyWhenItsWorkHasEnded)
   EXPECT_EQ(ledger_.take(now_), (Events{{gained, 0, 5}}));
   EXPECT_FALSE(ledger_.has_events(now_));
 
-  ledger_.end_work(1, returned, now_);
+  ledger_.end_work(1, now_);
 
   EXPECT_EQ(ledger_.take(now_), (Events{{gained, 1, 5}}));
   EXPECT_EQ(ledger_.next_request_at(), never);
@@ -282,7 +281,7 @@ TEST_F(ShardLedgerTest, GoesOnWithoutOneFunctionThatHangsAndGivesItsShardUp) {
   ASSERT_EQ(ledger_.take(now_), (Events{{lost, 0, 5}, {lost, 1, 5}}));
   ASSERT_TRUE(ledger_.may_hang());
 
-  ledger_.end_work(0, returned, now_);
+  ledger_.end_work(0, now_);
   EXPECT_FALSE(ledger_.may_hang());
   wait(1s);
   EXPECT_EQ(ledger_.take(now_), (Events{{gained, 0, 5}}));
@@ -303,7 +302,7 @@ TEST_F(ShardLedgerTest, KnowsThatOnlyOneFunctionHangsIfAnotherHeededTheSameAsk) 
   ASSERT_EQ(ledger_.take(now_), (Events{{asked, 0, 5}, {asked, 1, 5}}));
   ASSERT_TRUE(ledger_.may_hang());
 
-  ledger_.end_work(0, returned, now_);
+  ledger_.end_work(0, now_);
 
   EXPECT_FALSE(ledger_.may_hang());
 }
@@ -314,7 +313,7 @@ TEST_F(ShardLedgerTest, LearnsNothingAboutALaterHangFromAFinishedHandOver) {
   election_.on_position(owning(6, {{0, 5, true}, {1, 5}}), now_);
   ASSERT_EQ(ledger_.take(now_), (Events{{asked, 0, 5}}));
 
-  ledger_.end_work(0, returned, now_);
+  ledger_.end_work(0, now_);
 
   EXPECT_TRUE(ledger_.may_hang());
 }

@@ -84,7 +84,6 @@ void ShardThreads::work_on(const OwnedShard& shard) noexcept {
 }
 
 void ShardThreads::end(std::uint32_t shard, const char* failure) noexcept {
-  using enum ShardLedger::Outcome;
   const char* const group = seat_.group().c_str();
   if (failure != nullptr) {
     std::fprintf(stderr, "rollcall: the work on shard %u of %s has failed: %s\n", shard, group,
@@ -92,9 +91,7 @@ void ShardThreads::end(std::uint32_t shard, const char* failure) noexcept {
   }
   const std::lock_guard lock(mutex_);
   try {
-    seat_.use_ledger([&](ShardLedger& ledger, Instant now) {
-      ledger.end_work(shard, failure == nullptr ? returned : failed, now);
-    });
+    seat_.use_ledger([&](ShardLedger& ledger, Instant now) { ledger.end_work(shard, now); });
   } catch (...) {
     io::report_exception("a shard may move late");
   }

@@ -107,14 +107,13 @@ void rollcall_shards_begin_work(rollcall_candidate* worker, uint32_t shard, uint
 }
 
 int64_t rollcall_shards_end_work(rollcall_candidate* worker, uint32_t shard, int has_failed) {
-  using enum election::ShardLedger::Outcome;
   Duration backoff{};
   rollcall_error_free(guarded([&] {
     own(worker, "worker").use_ledger([&](auto& ledger, Instant now) {
-      backoff = ledger.end_work(shard, has_failed == 0 ? returned : failed, now);
+      backoff = ledger.end_work(shard, now);
     });
   }));
-  return std::chrono::ceil<std::chrono::milliseconds>(backoff).count();
+  return has_failed == 0 ? 0 : std::chrono::ceil<std::chrono::milliseconds>(backoff).count();
 }
 
 uint32_t rollcall_shard_of(const void* key, size_t key_size, uint32_t count) {
