@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """`rollcall group lead` as a lock and a semaphore."""
+import signal
 import socket
 import unittest
 
@@ -54,6 +55,17 @@ class LeadCommandTest(unittest.TestCase):
         self.hold("--limit", 2).says("runs")
         self.assertIn("limit of 2", self.lead("--limit", 3, status=1))
         self.lead("--limit", 0, status=2)
+
+    def test_a_job_that_sighup_has_cut_short_does_not_count(self):
+        job = self.machine.run("env", "--default-signal", PROGRAM, "group", "lead", self.group,
+                               "--once-for", "1h", "--", "sh", "-c",
+                               "trap 'exit 0' HUP; echo runs; while :; do sleep 0.1; done")
+        job.says("runs")
+
+        job.send_signal(signal.SIGHUP)
+
+        self.assertEqual(job.wait(), 0)
+        self.assertNotIn("not run again", self.lead("--once-for", "1h"))
 
     def test_once_for_takes_such_a_name_but_no_limit(self):
         self.assertIn("leave out one", self.lead("--once-for", "1h", "--limit", 2, status=2))

@@ -37,7 +37,7 @@ void nudge() {
 }
 
 /// A command may answer these by stopping half-way, and still exit with 0.
-constexpr std::array stop_signals{SIGTERM, SIGINT, SIGQUIT};
+constexpr std::array stop_signals{SIGTERM, SIGINT, SIGQUIT, SIGHUP};
 
 /// A service manager signals all processes at once, so the command can end before this one reads.
 bool is_stop_pending() {
