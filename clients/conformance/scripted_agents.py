@@ -157,7 +157,8 @@ class ScriptedAgents:
     def decide(self, call: Call) -> dict[str, Any]:
         hold, member = call.hold, call.fields.get("member") or {}
         if call.is_end:
-            hold.ended = "left"
+            is_gone = hold.ended not in ("", "drained") and call.fields.get("ticket")
+            hold.ended = "lost" if is_gone else "left"
         if hold.ended:
             return {"ended": {"reason": hold.ended, "message": f"{hold.id} is {hold.ended}"}}
         if not hold.tickets and self.grants_at_join and not member.get("shards"):

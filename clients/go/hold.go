@@ -118,6 +118,12 @@ func (h *hold) outcome() (verdict, obstacle *detailedError) {
 	return h.state.verdict, h.state.obstacle
 }
 
+func (h *hold) lossAtEnd() error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.state.lossAtEnd
+}
+
 func (h *hold) ring() {
 	h.change(func(clock.Moment) { h.state.hasNews = true })
 }

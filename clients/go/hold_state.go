@@ -44,7 +44,7 @@ type answer struct {
 	Grants      []grant
 	Leader      string
 	LeaderPlain bool `json:"leader_plain"`
-	Ended       *struct{ Message string }
+	Ended       *struct{ Reason, Message string }
 	Status      int
 	Error       *errorDetail
 	// isLeaderLeaving means that the leader is a hold of this client whose work has returned.
@@ -86,6 +86,10 @@ type holdState struct {
 	// isEnding means that all work has returned, and isFinished that no further call is needed.
 	isEnding, isFinished bool
 	endingSince          time.Duration
+	// mayHaveEnded means that an end has failed, but may have taken effect.
+	mayHaveEnded bool
+	// lossAtEnd is set if the end has found that the lease was gone.
+	lossAtEnd error
 	// activeAt is the last time at which the hold was neither stopping nor over.
 	activeAt time.Duration
 	// obstacle says why the latest call has brought no grant, and verdict why the caller gives up.
@@ -221,14 +225,21 @@ func (s *holdState) onAnswer(c call, a answer, sent, now clock.Moment) {
 	switch {
 	case c.End && a.Ended != nil:
 		s.isFinished = true
+		if a.Ended.Reason != "left" && !s.mayHaveEnded {
+			s.lossAtEnd = s.endedError(a)
+		}
 	case c.End:
 		s.retryAfter(sent)
 	case s.isEnding || s.loss != nil: // (3)
 	case a.Ended != nil:
-		s.lose(newError(ErrLost, "the lease of %s has ended: %s", s.terms.group, a.Ended.Message))
+		s.lose(s.endedError(a))
 	default:
 		s.onRenewal(a, sent, now)
 	}
+}
+
+func (s *holdState) endedError(a answer) error {
+	return newError(ErrLost, "the lease of %s has ended: %s", s.terms.group, a.Ended.Message)
 }
 
 func (s *holdState) onRenewal(a answer, sent, now clock.Moment) {
@@ -271,6 +282,7 @@ func (s *holdState) onRenewal(a answer, sent, now clock.Moment) {
 // onFailure returns an error that the user should be warned of, or nil.
 func (s *holdState) onFailure(c call, f *failure, sent, now clock.Moment) *detailedError {
 	s.mayHaveJoined = s.mayHaveJoined || (f.kind == ErrUnavailable && !f.isUnsent)
+	s.mayHaveEnded = s.mayHaveEnded || (c.End && !f.isUnsent)
 	s.isWatched = false
 	if c.End || !s.isEnding {
 		s.retryAfter(sent)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"time"
 
 	"rollcall.example/rollcall/internal/clock"
 )
@@ -16,6 +17,8 @@ const (
 	callsMax = 256
 	// requestBytesMax leaves room in 64 KiB for what stands beside the calls.
 	requestBytesMax = 60_000
+	// bellDelay spares the bell for a lock that is free and soon released.
+	bellDelay = 100 * time.Millisecond
 )
 
 // lane sends the calls of many holds over one connection. Calls that arrive while a request is
@@ -117,10 +120,17 @@ func (l *lane) send(b batch) {
 			h.onFailure(b.calls[i], failures[i], b.sent)
 			continue
 		}
-		// A lock that is free and soon released needs no bell.
 		member := b.calls[i].Member
-		if !b.calls[i].End && (member == nil || member.Shards > 0 || len(answers[i].Grants) == 0) {
+		switch {
+		case b.calls[i].End:
+		case member == nil || member.Shards > 0 || len(answers[i].Grants) == 0:
 			l.session.feed.open()
+		default:
+			time.AfterFunc(bellDelay, func() {
+				if !h.isEnding() {
+					l.session.feed.open()
+				}
+			})
 		}
 		h.onAnswer(b.calls[i], answers[i], b.sent)
 	}

@@ -76,7 +76,9 @@ func withFailure(loss, err error) error {
 // takeTurn joins until the work has run once. It returns why the lease was lost, if it was, and
 // the error of the work or of the wait.
 func (c *Client) takeTurn(ctx context.Context, t *terms, work Work) (loss, err error) {
+	var last *hold
 	waitErr := c.repeatHolds(ctx, t, func(h *hold) (hasWorked bool) {
+		last = h
 		if lease := h.next(); lease != nil {
 			defer func() { loss = h.release(lease) }()
 			if hasWorked = lease.ctx.Err() == nil; hasWorked {
@@ -87,6 +89,9 @@ func (c *Client) takeTurn(ctx context.Context, t *terms, work Work) (loss, err e
 	})
 	if waitErr != nil {
 		return nil, waitErr
+	}
+	if loss == nil {
+		loss = last.lossAtEnd()
 	}
 	return loss, err
 }

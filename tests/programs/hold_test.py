@@ -84,8 +84,8 @@ class HoldTest(ClusterTest):
 
         for machine in self.machines:
             self.assertEqual((first.tokens(machine), second.tokens(machine)), ([token], []))
-        for _ in range(2):
-            self.assertEqual(first.ask(self.machines[3], end=True)["ended"]["reason"], "left")
+        for reason in ("left", "lost"):
+            self.assertEqual(first.ask(self.machines[3], end=True)["ended"]["reason"], reason)
         self.assertGreater(eventually(lambda: second.tokens(self.here))[0], token)
         self.assertEqual(first.ask(self.here)["ended"]["reason"], "lost")
 

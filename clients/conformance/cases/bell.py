@@ -34,6 +34,18 @@ async def a_waiter_hears_of_its_turn(stage: Stage) -> None:
 
 
 @scripted("bell")
+async def the_holder_of_a_free_lock_hears_of_its_drain(stage: Stage) -> None:
+    agents = await ScriptedAgents.start(stage)
+    agents.again_ms = NEVER_MS
+    job = (await agents.driver()).job("lock", "report")
+    work, hold = await job.started(), await agents.hold(job)
+    await on_the_bell(agents, hold)
+    hold.ended = "drained"
+    agents.ring(hold)
+    await work.stopping()
+
+
+@scripted("bell")
 async def a_ring_during_a_call_causes_another(stage: Stage) -> None:
     agents = await waiter(stage)
     job = (await agents.driver()).job("lock", "report")

@@ -4,10 +4,11 @@
 import asyncio
 
 from expectations import expect, until
-from misbehaviour import fail_calls, keep_in, quick_failures, silence
+from misbehaviour import fail_calls, keep_in, lose_answer, quick_failures, silence
 from registry import scripted
-from scripted_agents import ScriptedAgents
+from scripted_agents import Request, ScriptedAgents
 from stage import Stage
+from transcript import Hold
 
 from .steps import in_every_state, left, renewed
 
@@ -28,6 +29,36 @@ async def end_follows_the_work_and_is_repeated(stage: Stage) -> None:
     work.finish()
     await left(hold)
     await job.done("cancelled")
+
+
+@scripted()
+async def an_end_that_finds_no_lease_is_a_loss(stage: Stage) -> None:
+    agents = await ScriptedAgents.start(stage)
+    driver = await agents.driver()
+    for kind in ("lock", "lead"):
+        job = driver.job(kind, f"report-{kind}")
+        work, hold = await job.started(), await agents.hold(job)
+
+        async def lose_lease(request: Request, hold: Hold = hold) -> None:
+            hold.ended = "lost"
+            request.answer()
+
+        agents.script(lose_lease, when=lambda call: call.is_end, times=1)
+        work.finish()
+        if kind == "lead":
+            (await job.started(2)).finish()
+        await job.done("lost" if kind == "lock" else "ok")
+
+
+@scripted()
+async def an_end_whose_answer_was_lost_is_no_loss(stage: Stage) -> None:
+    agents = await ScriptedAgents.start(stage, 2)
+    job = (await agents.driver()).job("lock", "report")
+    work, hold = await job.started(), await agents.hold(job)
+    agents.script(lose_answer, when=lambda call: call.is_end, times=1)
+    work.finish()
+    await job.done("ok")
+    await left(hold)
 
 
 @scripted()

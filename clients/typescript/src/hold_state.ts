@@ -47,7 +47,7 @@ export interface Renewal {
   isLeaderLeaving?: boolean;
 }
 
-export type Answer = Renewal | { ended: { message: string } };
+export type Answer = Renewal | { ended: { reason: string; message: string } };
 export type AnswerOrError = Answer | { status: number; error: ErrorDetail };
 
 /** A grant whose work has been started. */
@@ -70,6 +70,8 @@ export class HoldState {
   hasNews = false;
   /** Set once the hold is over. */
   loss: LostError | undefined;
+  /** Set if the end has found that the lease was gone. */
+  lossAtEnd: LostError | undefined;
   /** Why the caller gives up. */
   verdict: RollcallError | undefined;
   /** All work has returned, and no more will start. */
@@ -80,6 +82,8 @@ export class HoldState {
   #due = 0;
   #notBefore = 0;
   #mayHaveJoined = false;
+  /** An end has failed, but may have taken effect. */
+  #mayHaveEnded = false;
   #grants = new Map<number, Grant>();
   /** The last token that was started or declined, by shard. */
   readonly #taken = new Map<number, number>();
@@ -178,11 +182,14 @@ export class HoldState {
     this.#mayHaveJoined = true;
     if (call.end) {
       this.#isFinished = 'ended' in answer;
+      if ('ended' in answer && answer.ended.reason !== 'left' && !this.#mayHaveEnded) {
+        this.lossAtEnd = new LostError(this.#endedText(answer.ended.message));
+      }
       this.#retryAfter(sent);
     } else if (this.isEnding || this.loss) {
       return; // (3)
     } else if ('ended' in answer) {
-      this.#lose(`the lease of ${this.terms.group} has ended: ${answer.ended.message}`);
+      this.#lose(this.#endedText(answer.ended.message));
     } else {
       this.#onRenewal(answer, sent, now);
     }
@@ -191,6 +198,7 @@ export class HoldState {
   /** Returns a failure that the user should be warned of. */
   onFailure(call: Call, failure: Failure, sent: Moment, now: Moment): Failure | undefined {
     this.#mayHaveJoined ||= failure.kind === UnavailableError && !failure.isUnsent;
+    this.#mayHaveEnded ||= call.end === true && !failure.isUnsent;
     this.isWatched = false;
     if (call.end || !this.isEnding) this.#retryAfter(sent);
     const round = this.tried.add(failure);
@@ -258,6 +266,10 @@ export class HoldState {
   #giveUp({ shard, token }: Grant): void {
     this.#released.push({ shard, token });
     this.hasNews = true;
+  }
+
+  #endedText(message: string): string {
+    return `the lease of ${this.terms.group} has ended: ${message}`;
   }
 
   #lose(message: string): void {

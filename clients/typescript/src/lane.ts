@@ -9,6 +9,8 @@ import type { Session } from './session.js';
 import { readClock } from './time.js';
 
 const CALLS_MAX = 256;
+/** Spares the bell for a lock that is free and soon released. */
+const BELL_DELAY_MS = 100;
 
 interface Entry {
   hold: Hold;
@@ -60,13 +62,19 @@ export class Lane {
           hold.onFailure(call, result, sent);
           continue;
         }
-        // A lock that is free and soon released needs no bell.
-        const isQuick = call.member && !hold.state.terms.hasShards;
-        if ('grants' in result && !(isQuick && result.grants.length > 0)) this.session.feed.open();
+        if ('grants' in result) {
+          const isFreeLock = call.member && !hold.state.terms.hasShards && result.grants.length > 0;
+          if (isFreeLock) setTimeout(() => this.#openBell(hold), BELL_DELAY_MS).unref();
+          else this.session.feed.open();
+        }
         hold.onAnswer(call, result, sent);
       }
     }
     this.#isRunning = false;
+  }
+
+  #openBell(hold: Hold): void {
+    if (!hold.state.isEnding) this.session.feed.open();
   }
 
   /** Leaves the holds in the queue that do not fit, or that have just failed at this agent. */
@@ -134,7 +142,9 @@ function resultOf(agent: Agent, answer: AnswerOrError | undefined): Answer | Fai
     failure.isFinal = answer.status === 400 || answer.status === 409;
     return failure;
   }
-  if ('ended' in answer) return { ended: { message: answer.ended.message } };
+  if ('ended' in answer) {
+    return { ended: { reason: answer.ended.reason, message: answer.ended.message } };
+  }
   const numbers = answer.grants.flatMap((grant) => [grant.shard, grant.token]);
   const hasNumbers = [answer.valid_ms, answer.again_ms, ...numbers].every(Number.isSafeInteger);
   if (answer.ticket && hasNumbers && answer.again_ms > 0) return answer;

@@ -88,7 +88,8 @@ async function takeTurn<T>(
     const outcome = await attempt(grant, work);
     turn = outcome && { ...outcome, loss: grant.loss() };
   };
-  await repeatHolds(job, run, () => turn !== undefined);
+  const last = await repeatHolds(job, run, () => turn !== undefined);
+  if (turn) turn.loss ??= last?.state.lossAtEnd;
   return turn;
 }
 
@@ -102,17 +103,19 @@ async function attempt<T>(grant: HeldGrant, work: Work<T>): Promise<Outcome<T> |
   }
 }
 
+/** Gives the hold after which it was enough, or nothing if the job is stopped before. */
 async function repeatHolds(
   { session, terms, signal }: Job,
   run: (grant: HeldGrant) => Promise<void>,
   isEnough: () => boolean,
-): Promise<void> {
+): Promise<Hold | undefined> {
   while (!signal.aborted) {
     const began = performance.now();
     const hold = new Hold(session, terms, signal, run);
     await hold.run();
-    if (isEnough()) return;
+    if (isEnough()) return hold;
     if (hold.state.verdict) throw hold.state.verdict;
     await sleep(began + RETRY_MS - performance.now(), signal);
   }
+  return undefined;
 }

@@ -94,6 +94,7 @@ HoldCall::Step HoldCall::on_answer(const Answer& answer, const registry::Registr
   switch (action_) {
     case Action::release:
       if (!answer && !is_gone && !is_mutant(HoldMutant::confirms_failed_end)) break;
+      if (is_gone && ticket_.incarnation != 0) return ending_without_lease();
       return ending(HoldEnd::Reason::left, " has left " + request_.group);
     case Action::join:
       return after_join(answer, copy);
@@ -153,7 +154,9 @@ HoldCall::Step HoldCall::after_renewal(const registry::Registry* copy) {
     if (copy == nullptr) return copy_not_shown();
   }
   const registry::Member* const entry = copy->find_member(name());
-  if (entry == nullptr) return after_refusal(copy);
+  if (entry == nullptr || registry::is_drained(*copy, request_.group, *entry)) {
+    return after_refusal(copy);
+  }
   ticket_.view = group->number();
   // Another join with this id may have shortened the lease.
   ticket_.ttl = std::clamp(entry->spec.ttl(), registry::ttl_min, ticket_.ttl);
@@ -215,7 +218,11 @@ HoldCall::Step HoldCall::after_refusal(const registry::Registry* copy) {
     return ending(HoldEnd::Reason::lost,
                   " must join " + group + " again, because the cluster was recovered or restored");
   }
-  return ending(HoldEnd::Reason::lost, " has no lease in " + group +
+  return ending_without_lease();
+}
+
+HoldEnd HoldCall::ending_without_lease() const {
+  return ending(HoldEnd::Reason::lost, " has no lease in " + request_.group +
                                            " any more; if it was lost, the agents' logs say why");
 }
 

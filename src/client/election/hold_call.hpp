@@ -63,6 +63,7 @@ class HoldCall {
   Call call(Action action);
   [[nodiscard]] Holding holding(std::vector<HeldShard> grants) const;
   [[nodiscard]] HoldEnd ending(HoldEnd::Reason reason, const std::string& what) const;
+  [[nodiscard]] HoldEnd ending_without_lease() const;
 
   HoldRequest request_;
   Ticket ticket_;

@@ -159,6 +159,30 @@ TEST_F(HoldCallTest, CatchesUpToSayWhyItWasRefusedButEndsInAnyCase) {
   EXPECT_EQ(reason_of(drained.on_answer(Position(), &copy_)), HoldEnd::Reason::drained);
 }
 
+TEST_F(HoldCallTest, GivesNoGrantToAWaiterThatWasDrainedAfterItsRenewal) {
+  join();
+  HoldCall call = call_with({.incarnation = 1, .view = 1, .token = 0, .ttl = 10s});
+  call.start(&copy_);
+  apply(registry::mark(registry::MarkKind::drain, {group, id_, 1}, {}));
+
+  EXPECT_EQ(reason_of(call.on_answer(Position(), &copy_)), HoldEnd::Reason::drained);
+}
+
+TEST_F(HoldCallTest, AnEndSaysWhetherItHasFoundTheLease) {
+  const auto reason_after = [this](HoldRequest request, const Answer& release) {
+    request.is_end = true;
+    HoldCall call = HoldCall::of(std::move(request)).value();
+    call.start(&copy_);
+    return reason_of(call.on_answer(release, &copy_));
+  };
+  const HoldRequest held{group, {.id = id_}, ticket_text({1, 1, 1, 10s}, group, id_)};
+  const Answer gone = failure(ErrorCode::unknown_member);
+
+  EXPECT_EQ(reason_after(held, Position()), HoldEnd::Reason::left);
+  EXPECT_EQ(reason_after(held, gone), HoldEnd::Reason::lost);
+  EXPECT_EQ(reason_after({group, {.id = id_}}, gone), HoldEnd::Reason::left);
+}
+
 /// A Raft leader of 0.2.0 renews whichever entry has the id.
 TEST_F(HoldCallTest, EndsIfALateJoinHasTakenThePlaceOfItsEntry) {
   join();

@@ -10,6 +10,8 @@ from .session import Session
 from .transport import agent_addresses
 
 CLOSE_SECONDS = 5
+#: How long a caller waits for its end, whose answer may tell of a loss.
+END_SECONDS = 1
 
 
 class Client:
@@ -57,7 +59,7 @@ class Client:
         end = asyncio.create_task(hold.end())
         self._ends.add(end)
         end.add_done_callback(self._ends.discard)
-        await asyncio.wait([end], timeout=RETRY_SECONDS)
+        await asyncio.wait([end], timeout=END_SECONDS)
         if is_cancelled:
             raise asyncio.CancelledError
         if hold.error is not None:

@@ -107,11 +107,18 @@ class Hold:
 
     async def end(self) -> None:
         call = self._name() | {"end": True, "lapsed": self._has_expired}
+        if self._ticket:
+            call["ticket"] = self._ticket
         self._failures.clear()
+        is_repeat = False
         while isinstance(answer := await self._session.send(call, set(self._failures)), Failed):
             if self._note(answer) == "refused":  # (5)
                 break
+            is_repeat = True
             await asyncio.sleep(RETRY_SECONDS)
+        else:
+            # A repeat may find only that an earlier attempt has taken effect.
+            self.was_lost |= not is_repeat and answer.get("ended", {}).get("reason") != "left"
         del self._session.holds[self._id]
 
     def _name(self) -> dict[str, Any]:

@@ -63,6 +63,11 @@ final class Agent {
 
   /** The decoder throws IllegalArgumentException unless an agent could have sent the answer. */
   <T> T ask(Request request, Function<Reply, T> decoder) throws Failure {
+    return ask(request, () -> {}, decoder);
+  }
+
+  /** It calls onRepeat before it sends a request again that may have taken effect. */
+  <T> T ask(Request request, Runnable onRepeat, Function<Reply, T> decoder) throws Failure {
     long deadline = Moment.ticks() + request.timeout();
     Connection used = takeIdle();
     try {
@@ -73,6 +78,7 @@ final class Agent {
         throw failure;
       }
       disconnect();
+      onRepeat.run();
       try {
         return ask(new Connection(), request, deadline, decoder);
       } catch (Failure second) {

@@ -15,7 +15,7 @@ interface Answer {
   record Renewal(String ticket, long valid, long again, List<Grant> grants, String leader,
       boolean isLeaderPlain, boolean isWatched) implements Answer {}
 
-  record Ended(String message) implements Answer {}
+  record Ended(String reason, String message) implements Answer {}
 
   record Failed(Failure failure) implements Answer {}
 
@@ -28,7 +28,8 @@ interface Answer {
       return new Failed(failure);
     }
     if (answer.has("ended")) {
-      return new Ended(answer.get("ended").path("message").asText());
+      JsonNode ended = answer.get("ended");
+      return new Ended(ended.path("reason").asText(), ended.path("message").asText());
     }
     List<Grant> grants = Json.list(answer.required("grants"), grant -> new Grant(
         grant.required("shard").asInt(), grant.required("token").asLong(),

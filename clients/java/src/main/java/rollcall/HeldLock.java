@@ -26,6 +26,9 @@ public final class HeldLock extends Lease implements AutoCloseable {
     String reason = loss();
     hold.release(this);
     hold.awaitEnd();
+    if (reason == null) {
+      reason = hold.state.lossAtEnd;
+    }
     if (reason != null) {
       throw new LostException(reason);
     }

@@ -99,13 +99,16 @@ final class Hold {
     }
   }
 
-  /** Gives the end a moment to be confirmed, even if the thread was interrupted before. */
+  /** Gives the end a moment to be confirmed. No interrupt cuts that short, or a loss could hide. */
   void awaitEnd() {
-    boolean wasInterrupted = Thread.interrupted();
-    try {
-      done.await(END_TIMEOUT, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException interrupt) {
-      wasInterrupted = true;
+    boolean wasInterrupted = false;
+    for (long end = Moment.ticks() + END_TIMEOUT; ; ) {
+      try {
+        done.await(end - Moment.ticks(), TimeUnit.NANOSECONDS);
+        break;
+      } catch (InterruptedException interrupt) {
+        wasInterrupted = true;
+      }
     }
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
@@ -149,6 +152,11 @@ final class Hold {
       call = isCalling ? state.nextCall() : null;
     });
     return call;
+  }
+
+  /** Its open call is sent a second time. */
+  synchronized void onRepeat() {
+    state.mayHaveEnded |= call.has("end");
   }
 
   void onAnswer(Answer answer, Moment sent) {

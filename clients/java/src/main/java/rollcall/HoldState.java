@@ -36,11 +36,15 @@ final class HoldState {
   boolean hasAsked;
   /** Says why, once the hold is over. */
   String loss;
+  /** Says so if the end has found that the lease was gone. */
+  volatile String lossAtEnd;
   /** Makes the exception that says why the caller gives up, if it does. */
   Supplier<RollcallException> verdict;
   /** All work has returned, and no more will start. */
   volatile boolean isEnding;
   boolean isWatched;
+  /** An end has failed, but may have taken effect. */
+  boolean mayHaveEnded;
 
   private final Function<Grant, Lease> start;
   /** Whether an id is that of a hold of this client whose work has returned. */
@@ -175,6 +179,10 @@ final class HoldState {
     tried.clear();
     mayHaveJoined = hasAsked = true;
     isFinished = wasEnd && answer instanceof Answer.Ended;
+    if (wasEnd && !mayHaveEnded && answer instanceof Answer.Ended ended
+        && !"left".equals(ended.reason())) {
+      lossAtEnd = "the lease of " + terms.group() + " has ended: " + ended.message();
+    }
     if (isEnding || loss != null) {
       return null; // (3)
     }
@@ -188,6 +196,7 @@ final class HoldState {
 
   private Failure onFailure(boolean wasEnd, Failure failure, Moment now) {
     mayHaveJoined |= failure.kind == Failure.Kind.UNAVAILABLE && !failure.isUnsent;
+    mayHaveEnded |= wasEnd && !failure.isUnsent;
     isWatched = false;
     Failure round = tried.add(failure);
     lastFailure = round == null ? failure : round;

@@ -34,6 +34,8 @@ public final class Job implements AutoCloseable {
   private final AtomicReference<Hold> lastReported = new AtomicReference<>();
   private volatile Hold hold;
   private volatile ExecutionException leaderFailure;
+  /** A leader's work has returned, and its lease had lasted as far as the client knew. */
+  private volatile boolean hasLed;
 
   Job(Session session, Terms terms, Work work) {
     this.session = session;
@@ -144,6 +146,15 @@ public final class Job implements AutoCloseable {
     }
     hold.throwVerdict();
     hold.awaitEnd();
+    if (hasLed) {
+      String loss = hold.state.lossAtEnd;
+      if (loss == null) {
+        return false;
+      }
+      Log.warn("this process no longer leads: " + loss, leaderFailure);
+      leaderFailure = null;
+      hasLed = false;
+    }
     return !stopping.await(began + Moment.RETRY - Moment.ticks(), TimeUnit.NANOSECONDS);
   }
 
@@ -186,7 +197,7 @@ public final class Job implements AutoCloseable {
     }
     if (!terms.hasShards() && loss == null) {
       leaderFailure = failure == null ? null : new ExecutionException(failure);
-      stopping.countDown();
+      hasLed = true;
     } else if (failure != null) {
       String shard = terms.hasShards() ? "shard " + lease.shard() + " of " : "";
       Log.warn("the work on " + shard + terms.group() + " has failed", failure);

@@ -26,6 +26,8 @@ final class Lane {
   private record Entry(Hold hold, String call, boolean wantsWitness) {}
 
   private static final int CALLS_MAX = 256;
+  /** Spares the bell for a lock that is free and soon released. */
+  private static final long BELL_DELAY = Moment.SECOND / 10;
 
   private final Session session;
   private final Kind kind;
@@ -67,14 +69,24 @@ final class Lane {
       }
       for (int i = 0; i < batch.size(); i++) {
         Hold hold = batch.get(i).hold();
-        // A lock that is free and soon released needs no bell.
-        if (answers.get(i) instanceof Answer.Renewal renewal
-            && (kind != Kind.JOINS || hold.state.terms.hasShards() || renewal.grants().isEmpty())) {
-          session.feed.open();
+        if (answers.get(i) instanceof Answer.Renewal renewal) {
+          openBell(hold, renewal);
         }
         hold.onAnswer(answers.get(i), sent);
       }
     }
+  }
+
+  private void openBell(Hold hold, Answer.Renewal renewal) {
+    if (kind != Kind.JOINS || hold.state.terms.hasShards() || renewal.grants().isEmpty()) {
+      session.feed.open();
+      return;
+    }
+    session.threads.schedule(BELL_DELAY, () -> {
+      if (!hold.state.isEnding) {
+        session.feed.open();
+      }
+    });
   }
 
   private static boolean hasFailure(List<Answer> answers, Predicate<Failure> test) {
@@ -121,8 +133,9 @@ final class Lane {
     String body = batch.stream().map(Entry::call).collect(Collectors.joining(",",
         "{" + field("bell", bell) + field("witness", witnessId) + "\"calls\":[", "]}"));
     String path = "/v1/leases?timeout=" + Json.text(Duration.ofNanos(timeout));
+    Runnable onRepeat = () -> batch.forEach(entry -> entry.hold().onRepeat());
     try {
-      return agent.ask(new Agent.Request("POST", path, body, timeout * 9 / 8), reply -> {
+      return agent.ask(new Agent.Request("POST", path, body, timeout * 9 / 8), onRepeat, reply -> {
         if (reply.body().path("unknown_bell").asBoolean()) {
           session.feed.onUnknown(bell);
         }
