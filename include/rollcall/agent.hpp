@@ -91,7 +91,7 @@ struct Status {
   /// How late this member's own timers have fired recently.
   std::chrono::nanoseconds loop_lag{0};
   std::chrono::nanoseconds uptime{0};
-  /// The index of the newest event, 0 before the first.
+  /// The index of the newest event. The next one is higher by 1.
   std::uint64_t event_index = 0;
 
   std::uint64_t datagrams_sent = 0;
@@ -161,7 +161,8 @@ struct Status {
   bool has_checked_services = true;
 };
 
-/// Consecutive events. `gap` is true if some events before them are no longer kept.
+/// Consecutive events. `gap` is true if some events before them are no longer kept, as after a
+/// restart.
 struct EventBatch {
   std::vector<std::shared_ptr<const Event>> events = {};
   bool gap = false;
@@ -335,7 +336,8 @@ class Agent {
   /// dropped, a protocol_warning says how many. If the thread cannot start, that is reported on
   /// standard error, and the events wait until it can start at a later event.
   [[nodiscard]] Subscription subscribe(std::function<void(const Event&)> callback);
-  /// The kept events with an index above `since`, at most `max` of them. Does not wait.
+  /// The kept events with an index above `since`, at most `max` of them. 0 stands for the agent's
+  /// start. Does not wait.
   [[nodiscard]] EventBatch events_since(std::uint64_t since, std::size_t max = 1024) const;
   /// Calls back whenever events_since() may return more. Runs on the protocol's thread: return
   /// immediately, and do not call the agent.
@@ -372,6 +374,7 @@ class Agent {
                                                                OnGroup callback);
   std::expected<GroupOutcome, Error> join_group(const std::string& name,
                                                 const GroupMemberSpec& member);
+  /// See Groups::leave().
   std::expected<GroupOutcome, Error> leave_group(const std::string& name, const std::string& id);
   /// The agent must outlive the candidate.
   [[nodiscard]] std::expected<Candidate, Error> lead(const CandidateOptions& options,

@@ -79,7 +79,7 @@ class Client {
       std::chrono::nanoseconds timeout = std::chrono::seconds(30));
   /// With the fields of the HTTP API, here and in events: use lookup() for services.
   [[nodiscard]] std::expected<MemberList, Error> members() const;
-  /// After a restart of the agent, a protocol_warning says that indexes start at 1 again.
+  /// After a restart of the agent, a protocol_warning says that events may be missing.
   [[nodiscard]] std::expected<Subscription, Error> watch_events(
       std::optional<std::uint64_t> since, std::function<void(const Event&)> callback,
       OnError on_error = {});
@@ -118,6 +118,7 @@ class Client {
                                                                OnError on_error = {});
   std::expected<GroupOutcome, Error> join_group(const std::string& name,
                                                 const GroupMemberSpec& member);
+  /// See Groups::leave().
   std::expected<GroupOutcome, Error> leave_group(const std::string& name, const std::string& id);
   [[nodiscard]] std::expected<Candidate, Error> lead(const CandidateOptions& options,
                                                      Candidate::OnChange on_change = {});

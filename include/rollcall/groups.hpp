@@ -142,7 +142,7 @@ struct GroupOutcome {
   bool leads = false;
   /// For a join that added the member: see LeaseHolder. 0 if the id was in the group already.
   /// For a renewal that gave no incarnation: the member's, or 0 if the agent cannot tell yet. The
-  /// view, `leads` and the shards are then unknown too.
+  /// view, `leads` and the shards are then unknown too. Also that of a member that `stays`.
   std::uint64_t incarnation = 0;
   /// For a renewal: whether the agent watches LeaseHolder::process.
   bool is_watched = false;
@@ -151,6 +151,9 @@ struct GroupOutcome {
   /// GroupMember::token_name of the member before this request; empty if that is not known. A
   /// Client never knows it.
   std::optional<std::string> token_name = {};
+  /// After leave() or remove(): the member may be working, so it was only told to stop. It cannot
+  /// renew its lease, and stays in the group until it releases that, or until it runs out.
+  bool stays = false;
 };
 
 /// One member of a group, from its join to its end. A late request that names it does not touch a
@@ -284,9 +287,12 @@ class Groups {
   /// updates its details.
   virtual void join(const std::string& group, const GroupMemberSpec& member, Timeout timeout,
                     Callback<GroupOutcome> done) = 0;
+  /// Takes out whichever member has the id. The holder of an election, a lock, a semaphore or
+  /// shards is only told to stop: see GroupOutcome::stays. It ends its own lease with release().
   virtual void leave(const std::string& group, const std::string& id, Timeout timeout,
                      Callback<GroupOutcome> done) = 0;
-  /// Removes a member on behalf of an operator; the view's cause is "removed".
+  /// Like leave(), on behalf of an operator; the view's cause is "removed". A leader that has made
+  /// its own lease with join() also stays.
   virtual void remove(const std::string& group, const std::string& id, Timeout timeout,
                       Callback<GroupOutcome> done) = 0;
   /// Renews a lease. Errors: unknown_member, if the client has no lease or lost it, and must join
@@ -342,6 +348,9 @@ class Groups {
   [[nodiscard]] virtual Subscription on_change_of(const std::string& group, OnChange callback);
   /// See Agent::bootstrap().
   virtual void bootstrap(Timeout timeout, Callback<void> done);
+  /// Like remove(), but a holder goes at once. Use it only if you know that all its work has ended.
+  virtual void remove_now(const std::string& group, const std::string& id, Timeout timeout,
+                          Callback<GroupOutcome> done);
 
   // --- for callers that may wait ---------------------------------------------------------------
   std::expected<void, Error> bootstrap(Timeout timeout);

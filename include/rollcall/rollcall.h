@@ -140,6 +140,7 @@ rollcall_error* rollcall_group(rollcall_handle* handle, const char* group, int l
 /// Joining again renews the lease. A candidate does that by itself.
 rollcall_error* rollcall_join_group(rollcall_handle* handle, const char* group, const char* id,
                                     const char* details, rollcall_result** out);
+/// A candidate that holds its turn is only told to stop, and stays until its lease ends.
 rollcall_error* rollcall_leave_group(rollcall_handle* handle, const char* group, const char* id);
 
 // --- Watches -----------------------------------------------------------------------------------
@@ -261,8 +262,8 @@ void rollcall_shards_drain(rollcall_candidate* worker);
 /// gained again. After a lost lease, the worker joins again once the work on any shard has ended.
 void rollcall_shards_begin_work(rollcall_candidate* worker, uint32_t shard, uint64_t token);
 /// The work has stopped. This releases the shard, unless it was reported as lost. If `has_failed`
-/// is not 0 and the shard is not asked for, the worker keeps it, and gains it again after a pause.
-/// Returns that pause in milliseconds, or 0.
+/// is not 0, it returns the milliseconds for which this worker does not gain the shard again, and
+/// otherwise 0.
 int64_t rollcall_shards_end_work(rollcall_candidate* worker, uint32_t shard, int has_failed);
 
 /// The shard that a key belongs to.

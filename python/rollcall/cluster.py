@@ -179,7 +179,11 @@ class Cluster:
         return GroupChange._from_json(result.consume())
 
     def leave_group(self, group: str, id: str) -> None:
-        """Takes an id out of a group, whichever process has joined with it."""
+        """Takes an id out of a group, whichever process has joined with it.
+
+        The holder of an election, a lock, a semaphore or shards is only told to stop. It stays
+        until it has released its lease, or until that runs out.
+        """
         self._call(lib.rollcall_leave_group, text("group", group), text("id", id))
 
     @overload

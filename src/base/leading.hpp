@@ -24,6 +24,9 @@ inline constexpr std::string_view claim_meta_key = "rollcall.claim";
 /// `group lead --once-for` keeps its last run in this member, of the group with this suffix.
 inline constexpr std::string_view last_run_id = "last";
 inline constexpr std::string_view last_run_suffix = ".done";
+constexpr bool is_last_run(std::string_view group, std::string_view id) {
+  return id == last_run_id && group.ends_with(last_run_suffix);
+}
 
 /// Why a command is refused while `outdated` runs an earlier release.
 inline std::string version_5_text(const std::string& outdated) {

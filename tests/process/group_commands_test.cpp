@@ -227,8 +227,8 @@ TEST_F(GroupCommandsTest, WhoIsRemovedEndsAndWhoKeepsJoinsAgain) {
       begin("keeper", *agents[0], {"group", "join", "job", "k"_id, "--keep", "--ttl", "30s"});
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 2; }));
 
-  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "a"_id}).status, 0);
   EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "k"_id}).status, 0);
+  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "a"_id}).status, 0);
 
   EXPECT_EQ(leader.child->wait(), 75);
   EXPECT_TRUE(eventually([&] {

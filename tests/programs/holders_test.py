@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """An operator sees who holds a lease, and moves it."""
+import concurrent.futures
 import datetime
 import signal
 import unittest
@@ -49,7 +50,7 @@ class HoldersTest(unittest.TestCase):
         self.put(self.second, "export", "next")
         self.put(self.third, "export", "last")
         released_at = now()
-        self.first.command("group", "leave", "export", "old")
+        self.first.command("group", "leave", "export", "old", "--incarnation", 1)
         eventually(lambda: any(mark["address"] == "export" for mark in self.first.ask(
             "GET", "/v1/groups/rollcall.turns")[1].get("members", [])))
         holder, waiter = before = self.members(self.first, "export")
@@ -139,6 +140,96 @@ class HoldersTest(unittest.TestCase):
         self.assertIn("old was drained from backup, so the command was ended", old.said())
         self.third.agent.says("info +lease-lost group=backup id=old reason=drained")
 
+    def test_a_leader_that_is_taken_out_has_stopped_before_its_successor_starts(self):
+        for how in ("remove", "leave"):
+            group, notes = f"job-{how}", self.rig.directory / how
+            words = ("--ttl", "1h", "--", "sh", "-c", SLOW_TO_STOP, notes)
+            self.first.run(PROGRAM, "group", "lead", group, "old", *words).says("runs")
+            new = self.second.run(PROGRAM, "group", "lead", group, "new", *words)
+            eventually(lambda: self.third.ids(group) == ["old", "new"])
+
+            said = self.third.command("group", how, group, "old")
+
+            new.says("runs")
+            self.assertEqual(notes.read_text(), "old begins\nold ends\nnew begins\n")
+            self.assertRegex(said, "^old (is told to stop; it stays in|has left|was removed)")
+
+    def test_a_holder_stays_until_its_own_release(self):
+        for number, (query, limit) in enumerate([("", 1), ("?cause=removed", 1), ("", 2)]):
+            group = f"stays-{number}"
+            path = f"/v1/groups/{group}/members/w1"
+            incarnation = self.put(self.first, group, "w1", limit=limit)["incarnation"]
+
+            for changed in (True, False):
+                answer = self.second.ask("DELETE", path + query)[1]
+                self.assertEqual((answer["changed"], answer["stays"], answer["incarnation"]),
+                                 (changed, True, incarnation))
+
+            self.assertEqual(self.third.ask("POST", f"{path}/heartbeat")[0], 404)
+            self.assertIn(f"w1 is told to stop; it stays in {group}",
+                          self.third.command("group", "remove", group, "w1"))
+            answer = self.third.ask("DELETE", f"{path}?incarnation={incarnation}")[1]
+            self.assertNotIn("stays", answer)
+            self.assertEqual(self.members(self.first, group), [])
+
+    def test_a_holder_goes_at_once_only_on_the_operators_word(self):
+        self.put(self.first, "dead", "w1")
+        for query in ("now=true", "now=true&incarnation=1", "cause=removed&now=yes"):
+            answer = self.first.ask("DELETE", f"/v1/groups/dead/members/w1?{query}")
+            self.assertEqual(answer[0], 400, answer)
+
+        self.assertEqual(self.second.command("group", "remove", "dead", "w1", "--now"),
+                         "w1 was removed from dead (view 2)\n")
+
+    def test_a_waiter_goes_at_once_and_can_join_again(self):
+        self.put(self.first, "line", "holder")
+        for how in ("remove", "leave"):
+            self.put(self.second, "line", "waiter")
+            self.assertNotIn("draining", self.members(self.third, "line")[1])
+
+            self.assertRegex(self.third.command("group", how, "line", "waiter"),
+                             "^waiter (was removed from|has left) line")
+
+            self.assertEqual([one["id"] for one in self.members(self.first, "line")], ["holder"])
+
+    def test_a_waiter_that_was_told_of_its_turn_is_never_taken_out(self):
+        """The release of the holder races with the removal of its successor."""
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(1))
+        for number in range(40):
+            path = f"/v1/groups/race-{number}/members"
+            first = self.put(self.first, f"race-{number}", "a")["incarnation"]
+            second = self.put(self.first, f"race-{number}", "b")["incarnation"]
+
+            removal = pool.submit(self.second.ask, "DELETE", f"{path}/b?cause=removed")
+            self.first.ask("DELETE", f"{path}/a?incarnation={first}")
+            renewal = self.first.ask("POST", f"{path}/b/heartbeat?incarnation={second}")[1]
+
+            if renewal.get("leads"):
+                self.assertTrue(removal.result()[1].get("stays"), removal.result())
+            self.assertEqual(removal.result()[0], 200)
+
+    def test_members_that_take_no_turns_go_at_once(self):
+        self.first.command("group", "join", "no-lease", "w1")
+        self.assertIn("was removed", self.second.command("group", "remove", "no-lease", "w1"))
+        with self.first.client().member_of("present", "w1", ttl="1h"):
+            self.assertIn("was removed", self.second.command("group", "remove", "present", "w1"))
+        self.first.command("group", "lead", "nightly", "--once-for", "1h", "--", "true")
+        self.assertIn("has left", self.second.command("group", "leave", "nightly.done", "last"))
+
+    def test_a_bare_lease_ends_on_its_own_word_but_not_on_the_operators(self):
+        self.first.command("group", "join", "bare", "w1", "--ttl", "1h")
+        self.assertIn("told to stop", self.second.command("group", "remove", "bare", "w1"))
+        self.assertIn("w1 has left", self.first.command("group", "leave", "bare", "w1"))
+
+    def test_a_command_that_keeps_a_turn_releases_it(self):
+        keeper = self.first.run(PROGRAM, "group", "join", "kept", "w1", "--keep", "--ttl", "1h",
+                                "--meta", "auto=off")
+        keeper.says("leads it")
+
+        keeper.terminate()
+
+        self.assertEqual((keeper.wait(PATIENCE), self.members(self.first, "kept")), (0, []))
+
     def test_a_drained_lock_stays_taken_until_its_block_ends(self):
         with (self.assertRaisesRegex(rollcall.LeadershipLost, "hung was drained from ledger"),
               self.first.client().lock("ledger", id="hung", ttl=3600) as lease):
@@ -160,7 +251,7 @@ class HoldersTest(unittest.TestCase):
             self.assertEqual(answer[0], status, answer)
         self.assertIn("cannot be undone",
                       self.second.command("group", "resume", "cron", "w1", status=1))
-        self.assertIn("this does not wait", self.second.command("group", "remove", "cron", "w1"))
+        self.second.command("group", "remove", "cron", "w1", "--now")
         self.put(self.first, "cron", "w1")
         self.assertEqual(self.first.ask("POST", "/v1/groups/cron/members/w1/heartbeat")[0], 200)
 
@@ -168,7 +259,8 @@ class HoldersTest(unittest.TestCase):
         self.put(self.first, "silent", "w1", ttl="5s")
 
         self.assertIn("w1 did not release its lease",
-                      self.first.command("group", "drain", "silent", "w1", "--wait", "1m"))
+                      self.first.command("group", "drain", "silent", "w1", "--wait", "1m",
+                                         status=1))
 
     def test_a_drain_waits_for_a_waiter_at_the_end_of_a_long_queue(self):
         for number in range(20):

@@ -56,7 +56,7 @@ class LocksTest(unittest.TestCase):
         return future
 
     def remove(self, id):
-        path = f"/v1/groups/{self.path}/members/{id}?cause=removed"
+        path = f"/v1/groups/{self.path}/members/{id}?cause=removed&now=true"
         self.assertEqual(self.machine.ask("DELETE", path)[0], 200)
 
     def test_waiters_are_served_in_order_with_rising_tokens(self):

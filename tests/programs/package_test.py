@@ -52,7 +52,7 @@ class Vocabulary:
                            f"it = rollcall.{self.kind}(**{self.settings()!r})\n{code}")
 
     def remove(self, id):
-        machine.ask("DELETE", f"/v1/groups/{self.name}/members/{id}?cause=removed")
+        machine.ask("DELETE", f"/v1/groups/{self.name}/members/{id}?cause=removed&now=true")
 
     def test_members(self):
         member, = [one for one in self.it.members() if one.name == machine.name]
@@ -71,7 +71,9 @@ class Vocabulary:
         first = next(one for one in events if one.user and one.user.name == self.name)
         second = next(one for one in self.it.events(first.index) if one.user)
         self.assertEqual((first.user.payload, second.user.payload), ("größe=1", "größe=2"))
-        self.assertEqual(next(self.it.events(0)).index, 1)
+        oldest = next(self.it.events(0))
+        self.assertEqual(oldest.type, "member-join")
+        self.assertTrue(10**15 < oldest.index < first.index < 2**53)
 
     def test_services(self):
         watch = self.it.watch(self.name)

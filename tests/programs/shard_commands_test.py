@@ -110,7 +110,7 @@ class ShardCommandsTest(unittest.TestCase):
         self.machine.ask("PUT", f"{self.path}/members/w1", {"shards": 12, "ttl": "5s"})
 
         self.assertIn("w1 did not release its lease",
-                      self.group_command("drain", "w1", "--wait", "1m"))
+                      self.group_command("drain", "w1", "--wait", "1m", status=1))
 
     def test_drain_says_that_a_condemned_worker_can_come_back(self):
         self.join("w1")
@@ -135,6 +135,13 @@ class ShardCommandsTest(unittest.TestCase):
         self.assertIn("cannot be undone", self.group_command("resume", "w1", status=1))
         self.assertIn("They move when its lease ends", self.group_command("shards"))
         self.machine.agent.says(f"worker-condemned .*{self._testMethodName}.* worker=w1")
+
+    def test_the_shards_of_a_dead_worker_move_at_once_on_the_operators_word(self):
+        self.join("w1"), self.join("w2")
+
+        self.assertIn("w1 was removed", self.group_command("remove", "w1", "--now"))
+
+        self.assertEqual({one.owner for one in self.client.shard_map(self.group).shards}, {"w2"})
 
     def test_the_other_commands_take_such_names_too(self):
         self.group_command("join", "w1", "--ttl", "1h")

@@ -36,7 +36,7 @@ def holding(lease):
 
 
 def lose(lease):
-    path = f"/v1/groups/{lease.group.replace('/', '%2F')}/members/{lease.id}?cause=removed"
+    path = f"/v1/groups/{lease.group.replace('/', '%2F')}/members/{lease.id}?cause=removed&now=true"
     assert machine.ask("DELETE", path)[0] == 200
     eventually(lambda: not lease.held)
 

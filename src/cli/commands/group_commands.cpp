@@ -143,6 +143,8 @@ struct MemberOptions {
   AgentOptions agent;
   std::string group;
   std::string id;
+  bool is_now = false;
+  std::optional<std::uint64_t> incarnation;
 };
 
 /// A worker with shards stays in its group until its lease ends.
@@ -158,7 +160,8 @@ terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
                                                std::string_view done) {
   const auto answer = ask(options.agent, what, api::leave_group,
                           {.path = {options.group, options.id}, .query = query});
-  if (answer && is_still_a_worker(options, what)) {
+  const bool may_stay = !options.is_now && !options.incarnation;
+  if (answer && may_stay && is_still_a_worker(options, what)) {
     const std::string text = fmt::format(
         "{} is condemned: it stays in {}, with the shards that it does not release, until its "
         "lease ends",
@@ -166,11 +169,11 @@ terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
     if (options.agent.json) terminal::remark(what, text);
     return present_line(options.agent, answer, text);
   }
-  if (answer && !query.empty() && options.group != "cluster") {
-    terminal::remark(what,
-                     "this does not wait: if " + options.id +
-                         " still runs, it works beside its successor until it notices; 'rollcall "
-                         "group drain' is the safe way");
+  if (answer && answer->stays) {
+    return present_line(
+        options.agent, answer,
+        fmt::format("{} is told to stop; it stays in {} until it releases its lease, or that ends",
+                    options.id, options.group));
   }
   return present(options.agent, answer, [&](const api::GroupChange& change) {
     std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, options.group, change.view);
@@ -178,11 +181,15 @@ terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
 }
 
 terminal::Outcome<terminal::ExitCode> run_group_leave(const MemberOptions& options) {
-  return take_out(options, "group leave", {}, "has left");
+  client::Parameters query;
+  if (options.incarnation) query.emplace_back("incarnation", std::to_string(*options.incarnation));
+  return take_out(options, "group leave", query, "has left");
 }
 
 terminal::Outcome<terminal::ExitCode> run_group_remove(const MemberOptions& options) {
-  return take_out(options, "group remove", {{"cause", "removed"}}, "was removed from");
+  client::Parameters query{{"cause", "removed"}};
+  if (options.is_now) query.emplace_back("now", "true");
+  return take_out(options, "group remove", query, "was removed from");
 }
 
 terminal::Outcome<terminal::ExitCode> run_group_heartbeat(const MemberOptions& options) {
@@ -192,14 +199,38 @@ terminal::Outcome<terminal::ExitCode> run_group_heartbeat(const MemberOptions& o
                       options.id + " has renewed its lease in " + options.group);
 }
 
-void add_member_command(CLI::App& family, terminal::Invocation& invocation, const char* name,
-                        const char* summary,
-                        terminal::Outcome<terminal::ExitCode> (*run)(const MemberOptions&)) {
-  auto& app = terminal::add_command(family, name, summary);
-  auto& options = on_run<MemberOptions>(app, invocation, run);
-  add_group_word(app, options.group);
-  add_id_word(app, options.id);
-  add_agent_flags(app, options.agent);
+MemberOptions& add_member_words(
+    CLI::App& command, terminal::Invocation& invocation,
+    terminal::Outcome<terminal::ExitCode> (*run)(const MemberOptions&)) {
+  auto& options = on_run<MemberOptions>(command, invocation, run);
+  add_group_word(command, options.group);
+  add_id_word(command, options.id);
+  add_agent_flags(command, options.agent);
+  return options;
+}
+
+void add_group_member_commands(CLI::App& family, terminal::Invocation& invocation) {
+  auto& leave =
+      terminal::add_command(family, "leave", "Take a client out of a group on its own behalf");
+  auto& leaving = add_member_words(leave, invocation, run_group_leave);
+  leave
+      .add_option("--incarnation", leaving.incarnation,
+                  "Release your own turn, by the view in which you joined")
+      ->check(terminal::whole_number(1, std::numeric_limits<std::uint64_t>::max()))
+      ->type_name("VIEW");
+  leave.footer("The holder of an election, a lock, a semaphore or shards is only told to stop.");
+
+  add_member_words(terminal::add_command(family, "heartbeat", "Renew a client's lease once"),
+                   invocation, run_group_heartbeat);
+
+  auto& remove = terminal::add_command(
+      family, "remove", "Take a client out of a group; a holder goes once it has stopped");
+  auto& removed = add_member_words(remove, invocation, run_group_remove);
+  remove.add_flag("--now", removed.is_now,
+                  "The holder is dead, so let its successor start at once");
+  remove.footer(
+      "A holder is told to stop, and its successor starts after its release or the end of its "
+      "lease.\nWith --now, a holder that still runs works beside its successor.");
 }
 
 }  // namespace
@@ -225,13 +256,7 @@ void add_group_commands(CLI::App& program, terminal::Invocation& invocation) {
   family.require_subcommand(1);
   add_group_join_command(family, invocation);
   add_group_lead_command(family, invocation);
-  add_member_command(family, invocation, "leave", "Take a client out of a group on its own behalf",
-                     run_group_leave);
-  add_member_command(family, invocation, "heartbeat", "Renew a client's lease once",
-                     run_group_heartbeat);
-  add_member_command(family, invocation, "remove",
-                     "Take a client out of a group at once, even if it still works; see drain",
-                     run_group_remove);
+  add_group_member_commands(family, invocation);
   add_members(family, invocation);
   add_watch(family, invocation);
   add_group_shard_commands(family, invocation);

@@ -26,14 +26,16 @@ void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOpt
             << '\n';
 }
 
-/// Whether the client has a lease now. It joins again if it was removed.
-bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place, std::string& last_error) {
+/// Whether the client has a lease now. It joins again if it was removed, with a new incarnation.
+bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place, std::uint64_t& incarnation,
+                     std::string& last_error) {
   const auto renewed = ask(agent, place.what, api::renew_lease,
                            client::renewal_request({place.group, place.id},
                                                    LeaseTerms{place.spec.ttl}.request_timeout()));
   if (renewed || renewed.error().agent_code != "unknown-member") return renewed.has_value();
   if (last_error.empty()) terminal::remark(place.what, "it was removed; joining again");
   const auto joined = take_place(agent, place);
+  if (joined) incarnation = joined->incarnation;
   const std::string error = joined ? "" : to_text(joined.error());
   if (std::exchange(last_error, error) != error) std::cerr << error;
   return joined.has_value();
@@ -41,14 +43,18 @@ bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place, std::st
 
 /// Stays until a signal ends it. This is no election: it shares an id that is in use.
 terminal::Outcome<terminal::ExitCode> keep(const AgentOptions& agent, const GroupPlace& place,
-                                           const SignalQueue& signals) {
+                                           std::uint64_t incarnation, const SignalQueue& signals) {
   const LeaseTerms terms{place.spec.ttl};
   bool is_held = true;
   std::string last_error;
   while (!signals.wait(is_held ? terms.heartbeat_interval() : terms.retry_interval())) {
-    is_held = renew_or_rejoin(agent, place, last_error);
+    is_held = renew_or_rejoin(agent, place, incarnation, last_error);
   }
-  const auto left = give_up_place(agent, place, 0, ReleaseCause::left);
+  auto left = give_up_place(agent, place, incarnation, ReleaseCause::left);
+  // A recovery, or a join whose answer was lost, has given it another incarnation.
+  if (!left && left.error().agent_code == "unknown-member" && incarnation != 0) {
+    left = give_up_place(agent, place, 0, ReleaseCause::left);
+  }
   if (!left && left.error().agent_code != "unknown-member") return std::unexpected(left.error());
   return terminal::ExitCode::done;
 }
@@ -73,7 +79,7 @@ terminal::Outcome<terminal::ExitCode> run_group_join(GroupJoinOptions& options) 
   print_joined(*answer, options.agent);
   std::cout << std::flush;
   if (!answer->group.empty()) place->group = answer->group;
-  return keep(options.agent, *place, signals);
+  return keep(options.agent, *place, answer->incarnation, signals);
 }
 
 }  // namespace

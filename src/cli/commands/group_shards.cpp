@@ -150,16 +150,16 @@ terminal::Outcome<void> await_lease_end(const ShardCommandOptions& options, cons
   }
 }
 
-/// Whether the drained member's lease ran out in a view after that one. False if that is not known.
-bool has_run_out(const ShardCommandOptions& options, std::uint64_t after_view) {
+/// Why the drained member went in a view after that one. Empty if that is not known.
+std::string cause_of_departure(const ShardCommandOptions& options, std::uint64_t after_view) {
   const auto agent = client_of(options.agent, "group drain");
-  if (!agent) return false;
-  bool is_expired = false;
+  if (!agent) return {};
+  std::string cause;
   const auto on_event = [&](const http::StreamEvent& event) {
     if (event.type != "view") return http::Flow::stop;
     for (const auto& one : api::answer_or_default<api::ViewChange>(event.data).left) {
       if (one.id != options.id) continue;
-      is_expired = one.cause == "expired";
+      cause = one.cause;
       return http::Flow::stop;
     }
     return http::Flow::go_on;
@@ -167,7 +167,19 @@ bool has_run_out(const ShardCommandOptions& options, std::uint64_t after_view) {
   static_cast<void>(agent->follow(
       api::watch_group, {.path = {options.group}, .query = {{"since", std::to_string(after_view)}}},
       {.silence = std::chrono::seconds(2)}, on_event));
-  return is_expired;
+  return cause;
+}
+
+/// Only a release shows that the work has stopped.
+terminal::Outcome<void> expect_release(const ShardCommandOptions& options, const std::string& what,
+                                       std::uint64_t after_view) {
+  const std::string cause = cause_of_departure(options, after_view);
+  if (cause == "left") return {};
+  std::string why = " did not release its lease, which has " +
+                    (cause == "expired" ? "run out" : "ended as '" + cause + "'");
+  if (cause.empty()) why = " is gone, but the agent does not say whether it released its lease";
+  return terminal::refused(what, options.id + why,
+                           "if it hangs, it may still be working, so stop its process");
 }
 
 /// Reads the map until the worker has no shards or is gone. Outlasts a restart of the agent.
@@ -202,12 +214,9 @@ terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& optio
   const auto answer = ask_about_shards(options.agent, what, api::drain_worker,
                                        {.path = {options.group, options.id}});
   if (!answer) return std::unexpected(answer.error());
-  const auto present_departure = [&] {
-    if (has_run_out(options, answer->view)) {
-      terminal::remark(
-          what, options.id +
-                    " did not release its lease, which has run out; if it hangs, it may still "
-                    "be working, so restart it");
+  const auto present_departure = [&]() -> terminal::Outcome<terminal::ExitCode> {
+    if (const auto released = expect_release(options, what, answer->view); !released) {
+      return std::unexpected(released.error());
     }
     return present_line(options.agent, answer, options.id + " has left " + options.group);
   };
@@ -304,8 +313,9 @@ void add_group_shard_commands(CLI::App& family, terminal::Invocation& invocation
   auto& drained = on_run<ShardCommandOptions>(drain, invocation, run_group_drain);
   add_group_word(drain, drained.group);
   add_id_word(drain, drained.id);
-  terminal::add_duration(drain, "--wait", drained.wait,
-                         "Wait up to this long until it holds nothing; exit with 1 otherwise");
+  terminal::add_duration(
+      drain, "--wait", drained.wait,
+      "Wait up to this long until it has released everything; exit with 1 otherwise");
   add_agent_flags(drain, drained.agent);
   drain.footer(
       "A holder is asked to stop, and its successor starts after its release or the end of its "

@@ -140,8 +140,12 @@ rollcall::ViewChange from_api(const ViewChange& change) {
 }
 
 GroupOutcome from_api(const GroupChange& change) {
-  return {change.changed, change.group, change.view, change.leads.value_or(false),
-          change.incarnation};
+  return {.changed = change.changed,
+          .group = change.group,
+          .view = change.view,
+          .leads = change.leads.value_or(false),
+          .incarnation = change.incarnation,
+          .stays = change.stays};
 }
 
 GroupOutcome from_api(const Renewed& renewed) {

@@ -40,6 +40,14 @@ bool is_plain_member(const registry::Record& spec) {
   return !spec.meta(auto_meta_key) && (spec.ttl() == Duration::zero() || spec.meta(claim_meta_key));
 }
 
+bool must_keep_turn(const registry::Group& group, const registry::Member& member,
+                    registry::Cause cause) {
+  const registry::Record& spec = member.spec;
+  if (spec.ttl() == Duration::zero() || is_last_run(group.name(), spec.id())) return false;
+  if (group.terms().limit > 1 || spec.meta(auto_meta_key)) return true;
+  return cause == registry::Cause::removed && !is_plain_member(spec);
+}
+
 Position position_after(Action action, const registry::Registry* copy,
                         const registry::MemberName& name) {
   if (copy == nullptr) return {};

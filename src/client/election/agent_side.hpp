@@ -19,6 +19,12 @@ namespace rollcall::election {
 /// member with a lease may be a candidate that uses HTTP, unless a library has made it.
 bool is_plain_member(const registry::Record& spec);
 
+/// Whether a request that names only the member's id must leave a turn of that member alone. An
+/// operator, whose cause is `removed`, must do so unless it is known to take no turns. With `left`,
+/// the request speaks for a client that has made its lease with a bare join.
+bool must_keep_turn(const registry::Group& group, const registry::Member& member,
+                    registry::Cause cause);
+
 /// The answer to a write or renewal that has succeeded. After a join, `name` has the incarnation
 /// that the join created, or 0.
 Position position_after(Action action, const registry::Registry* copy,

@@ -54,10 +54,12 @@ Request Election::send(Instant now) {
   if (action_ == Action::join) stream_ = {};
   if (action_ != Action::read) is_renewal_wanted_ = false;
   is_lapse_sent_ = is_lapse_unreported_ && (action_ == Action::renew || action_ == Action::release);
+  // The program has not said that its work has stopped, so the view must not say "left".
+  const bool is_overdue = drained_until_ && has_had_turn_ && !has_resigned();
   return {.action = action_,
           .incarnation = incarnation_,
           .is_unexpired = now < expires_at_,
-          .has_lapsed = is_lapse_sent_};
+          .has_lapsed = is_lapse_sent_ || (is_overdue && action_ == Action::release)};
 }
 
 void Election::schedule(Action action, Instant at) {

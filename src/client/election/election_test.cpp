@@ -559,8 +559,20 @@ TEST_F(ElectionTest, StopsWhenItIsDrainedButKeepsItsEntryWhileWorkMayGoOn) {
 
   EXPECT_EQ(token(), 0U);
   EXPECT_EQ(election_.error().value_or(Error()).message, "a was drained from jobs");
-  EXPECT_FALSE(send(release).has_lapsed);
+  // Its program has not said that the work has stopped, so 'group drain --wait' must not succeed.
+  EXPECT_TRUE(send(release).has_lapsed);
   EXPECT_GT(now_, deadline);
+}
+
+TEST_F(ElectionTest, ReleasesADrainedEntryInTheOrdinaryWayOnceItsProgramHasStopped) {
+  enter(leading());
+  Position drained = leading();
+  drained.is_draining = true;
+  election_.on_position(drained, now_);
+
+  election_.resign(now_);
+
+  EXPECT_FALSE(send(release).has_lapsed);
 }
 
 TEST_F(ElectionTest, GetsNoTokenFromARenewalThatOvertakesItsDrain) {

@@ -25,8 +25,7 @@ std::optional<LossReason> reason_of(const Evict& evict, const RequestId& request
 }
 
 bool has_work_to_lose(const Registry& registry, const Group& group, const Member& member) {
-  if (is_group_of_marks(group.name())) return false;
-  if (group.name().ends_with(last_run_suffix) && member.spec.id() == last_run_id) return false;
+  if (is_group_of_marks(group.name()) || is_last_run(group.name(), member.spec.id())) return false;
   if (group.shards() != nullptr) {
     return !group.is_condemned(member) &&
            !group.shards()->workers().at(member.standing).shards.empty();

@@ -216,11 +216,16 @@ struct GroupChange {
   bool changed = false;
   std::optional<bool> leads = {};
   std::uint64_t incarnation = 0;
+  bool stays = false;
 };
-BOOST_DESCRIBE_STRUCT(GroupChange, (), (group, id, view, changed, leads, incarnation));
-ROLLCALL_API_FIELD(GroupChange::incarnation,
-                   .help = "Only if this request added the member, or drained its lease.",
+BOOST_DESCRIBE_STRUCT(GroupChange, (), (group, id, view, changed, leads, incarnation, stays));
+ROLLCALL_API_FIELD(GroupChange::stays,
+                   .help = "After DELETE: it was told to stop, and stays until its lease ends.",
                    .if_default = Default::omitted);
+ROLLCALL_API_FIELD(
+    GroupChange::incarnation,
+    .help = "Only if this request added the member or drained its lease, or if it stays.",
+    .if_default = Default::omitted);
 ROLLCALL_API_FIELD(GroupChange::leads, .help = "Only after joining.",
                    .if_default = Default::omitted);
 

@@ -88,7 +88,8 @@ http::Response outcome_answer(const GroupOutcome& outcome, Asked asked,
                                       .view = outcome.view,
                                       .changed = outcome.changed,
                                       .leads = leads,
-                                      .incarnation = outcome.incarnation});
+                                      .incarnation = outcome.incarnation,
+                                      .stays = outcome.stays});
 }
 
 /// A group that nobody ever joined has no member either; both are the member's matter here.
@@ -131,18 +132,25 @@ void put_member(Groups& groups, Call& call) {
                    std::move(answer));
 }
 
-/// ?cause=left|removed: by its own word, or by an operator's. With an incarnation,
-/// left|expired: see ReleaseCause.
+/// ?cause=left|removed: by its own word, or by an operator's, who may add ?now=true. With an
+/// incarnation, left|expired: see ReleaseCause.
 void delete_member(Groups& groups, Call& call) {
   const Asked asked = asked_in(call);
   const LeaseHolder holder = holder_in(call, asked);
   const bool is_removal = holder.incarnation == 0 && call.chooses("cause", "left", "removed");
   const bool has_ended = holder.incarnation != 0 && call.chooses("cause", "left", "expired");
+  const bool is_now = call.flag("now");
+  if (is_now && !is_removal) {
+    call.refuse(
+        invalid_value("allowed only with cause=removed, and without an incarnation", "now"));
+  }
   call.expect_no_body();
   if (!is_removal) expect_clients(call, asked);
   if (call.is_refused) return;
   MemberAudit audit;
-  if (is_removal) {
+  if (is_now) {
+    call.audit(AuditKind::important, {{"cause", "removed"}, {"now", true}});
+  } else if (is_removal) {
     call.audit(AuditKind::important, {{"cause", "removed"}});
   } else {
     audit = holder.incarnation == 0 ? MemberAudit(call, AuditKind::routine) : MemberAudit(call);
@@ -159,6 +167,7 @@ void delete_member(Groups& groups, Call& call) {
                      [has_ended] { return LogFields{{"cause", has_ended ? "expired" : "left"}}; });
     responder.respond(done ? outcome_answer(*done, asked) : member_failure(done.error(), asked));
   };
+  if (is_now) return groups.remove_now(asked.group, asked.id, asked.timeout, std::move(answer));
   if (is_removal) return groups.remove(asked.group, asked.id, asked.timeout, std::move(answer));
   if (holder.incarnation == 0) {
     return groups.leave(asked.group, asked.id, asked.timeout, std::move(answer));
@@ -309,7 +318,7 @@ void add_refusals(Routes& routes) {
   routes.add(api::watch_group, refuse);
   routes.add(api::join_group, refuse, {.parameters = {"timeout", "cause"}});
   routes.add(api::post_to_group, refuse, {.parameters = {"timeout", "cause"}});
-  routes.add(api::leave_group, refuse, {.parameters = {"timeout", "cause"}});
+  routes.add(api::leave_group, refuse, {.parameters = {"timeout", "cause", "now"}});
   routes.add(api::renew_lease, refuse, {.parameters = {"timeout"}});
 }
 
@@ -336,7 +345,7 @@ void add_group_routes(Routes& routes) {
   routes.add(api::post_to_group, with_groups(put_member),
              {.right = write, .parameters = {"timeout"}});
   routes.add(api::leave_group, with_groups(delete_member),
-             {.right = write, .parameters = {"timeout", "cause", "incarnation"}});
+             {.right = write, .parameters = {"timeout", "cause", "incarnation", "now"}});
   routes.add(api::renew_lease, with_groups(post_heartbeat),
              {.right = write, .parameters = {"timeout", "incarnation", "process"}});
 }

@@ -114,8 +114,8 @@ Json query_schema(const http::Route& route, std::string_view name) {
   const auto one_of = [](const std::vector<std::string>& words) {
     return Json{{"type", "string"}, {"enum", words}};
   };
-  if (is_among({"count", "critical", "details", "follow", "ignore_case", "literal", "numbers",
-                "passing", "wait"})) {
+  if (is_among({"count", "critical", "details", "follow", "ignore_case", "literal", "now",
+                "numbers", "passing", "wait"})) {
     return {{"type", "boolean"}};
   }
   if (is_among({"incarnation", "max"}) ||

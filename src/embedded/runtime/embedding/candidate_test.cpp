@@ -113,7 +113,7 @@ TEST_F(CandidateTest, LeadsNoMoreWhenItIsTakenOutAndComesBackWithANewToken) {
   const Candidate candidate = stand("x"_id);
   ASSERT_TRUE(io::eventually([&] { return token(candidate) == 1; }));
 
-  a_.groups()->remove("jobs", "x"_id, 5s, [](const auto&) {});
+  a_.groups()->remove_now("jobs", "x"_id, 5s, [](const auto&) {});
 
   EXPECT_TRUE(io::eventually([&] { return token(candidate) == 3; })) << candidate.trouble();
 }
@@ -124,7 +124,7 @@ TEST_F(CandidateTest, LeadsNotByTheLeaseOfAnotherOfItsName) {
 
   // Before the candidate hears that it was removed.
   std::promise<bool> joined;
-  a_.groups()->remove("jobs", "x"_id, 5s, [&](const auto&) {
+  a_.groups()->remove_now("jobs", "x"_id, 5s, [&](const auto&) {
     a_.groups()->join("jobs", client("x"_id, 10s), 5s,
                       [&](const auto& outcome) { joined.set_value(outcome.has_value()); });
   });

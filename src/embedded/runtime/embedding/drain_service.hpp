@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "rollcall/groups.hpp"
@@ -21,5 +22,14 @@ void drain_member(Groups& groups, const LeaseHolder& member, Groups::Timeout tim
 /// Ends the drain of a worker. Errors: not_allowed for any other member.
 void resume_member(Groups& groups, const LeaseHolder& member, Groups::Timeout timeout,
                    const Groups::Callback<GroupOutcome>& done);
+
+/// Groups::leave(), remove() and remove_now().
+enum class Dismissal : std::uint8_t { leave, remove, remove_now };
+
+class AgreementLoop;
+/// Takes out whichever member has that id. One that may be working is drained or condemned instead,
+/// unless `how` is remove_now. Call it on the agreement's thread.
+void dismiss_member(AgreementLoop& loop, const LeaseHolder& member, Dismissal how,
+                    Groups::Timeout timeout, const Groups::Callback<GroupOutcome>& done);
 
 }  // namespace rollcall::runtime

@@ -11,9 +11,11 @@
 #include "client/election/agent_side.hpp"
 #include "client/election/position.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
+#include "embedded/runtime/embedding/drain_service.hpp"
 #include "embedded/runtime/embedding/founding_result.hpp"
 #include "embedded/runtime/embedding/groups_copies.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
+#include "protocol/registry/marks.hpp"
 #include "protocol/registry/origin.hpp"
 #include "protocol/registry/registry.hpp"
 #include "system/io/process/clock.hpp"
@@ -50,6 +52,11 @@ void Groups::renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOut
 void Groups::release(const LeaseHolder& holder, ReleaseCause, Timeout timeout,
                      Callback<GroupOutcome> done) {
   leave(holder.group, holder.id, timeout, std::move(done));
+}
+
+void Groups::remove_now(const std::string& group, const std::string& id, Timeout timeout,
+                        Callback<GroupOutcome> done) {
+  remove(group, id, timeout, std::move(done));
 }
 
 void Groups::backup(Timeout, Callback<std::string> done) {
@@ -114,6 +121,11 @@ std::expected<GroupOutcome, Error> after_heartbeat(
   // A member leads until it goes, so an old view that has it first is still right.
   if (const registry::Member* const member = loop.registry().find_member(name)) {
     const registry::Group& group = *loop.registry().find(name.group);
+    // It was drained after the renewal, and may be evicted as a waiter.
+    if (registry::is_drained(loop.registry(), name.group, *member)) {
+      return std::unexpected(
+          to_heartbeat_answer(registry::Heartbeat::expiring, loop.registry(), name).error());
+    }
     outcome.view = group.number();
     outcome.leads = group.is_holder(*member);
     const auto origin = process.empty() ? std::nullopt : registry::origin_of(member->spec);
@@ -166,6 +178,20 @@ void join_when_known(AgreementLoop& loop, registry::Action action, const std::st
       });
 }
 
+void dismiss(const std::shared_ptr<AgreementLoop>& shared, const LeaseHolder& member, Dismissal how,
+             Duration timeout, Groups::Callback<GroupOutcome> done) {
+  auto checked = how == Dismissal::leave ? check_client(member.group, member.id)
+                                         : check_removal(member.group, member.id);
+  if (!checked) return done(std::unexpected(std::move(checked).error()));
+  run(shared, std::move(done), [member, how, timeout](AgreementLoop& loop, auto answer) {
+    if (member.group != registry::cluster_group) {
+      return dismiss_member(loop, member, how, timeout, std::move(answer));
+    }
+    loop.remove({.member = {member.group, member.id}}, timeout,
+                outcome_of(loop, member.group, member.id, std::move(answer)));
+  });
+}
+
 }  // namespace
 
 // --- Writes ----------------------------------------------------------------------------------
@@ -198,27 +224,24 @@ void GroupsImpl::join_as(const std::string& token_name, const std::string& group
 
 void GroupsImpl::leave(const std::string& group, const std::string& id, Timeout timeout,
                        Callback<GroupOutcome> done) {
-  if (auto checked = check_client(group, id); !checked) {
-    return done(std::unexpected(std::move(checked).error()));
-  }
-  run(loop_, std::move(done), [group, id, timeout](AgreementLoop& loop, auto answer) {
-    submit_when_known(loop, registry::Leave{.group = group, .id = id, .life = {}}, timeout,
-                      outcome_of(loop, group, id, std::move(answer)));
-  });
+  dismiss(loop_, {group, id}, Dismissal::leave, timeout, std::move(done));
 }
 
 void GroupsImpl::remove(const std::string& group, const std::string& id, Timeout timeout,
                         Callback<GroupOutcome> done) {
-  if (auto checked = check_removal(group, id); !checked) {
-    return done(std::unexpected(std::move(checked).error()));
-  }
-  run(loop_, std::move(done), [group, id, timeout](AgreementLoop& loop, auto answer) {
-    loop.remove({.member = {group, id}}, timeout, outcome_of(loop, group, id, std::move(answer)));
-  });
+  dismiss(loop_, {group, id}, Dismissal::remove, timeout, std::move(done));
+}
+
+void GroupsImpl::remove_now(const std::string& group, const std::string& id, Timeout timeout,
+                            Callback<GroupOutcome> done) {
+  dismiss(loop_, {group, id}, Dismissal::remove_now, timeout, std::move(done));
 }
 
 void GroupsImpl::release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
                          Callback<GroupOutcome> done) {
+  if (holder.incarnation == 0 && cause == ReleaseCause::left) {
+    return leave(holder.group, holder.id, timeout, std::move(done));
+  }
   end_lease({{holder.group, holder.id, holder.incarnation},
              cause == ReleaseCause::left ? registry::Cause::left : registry::Cause::expired},
             timeout, std::move(done));

@@ -38,6 +38,8 @@ class GroupsImpl final : public Groups {
              Callback<GroupOutcome> done) override;
   void remove(const std::string& group, const std::string& id, Timeout timeout,
               Callback<GroupOutcome> done) override;
+  void remove_now(const std::string& group, const std::string& id, Timeout timeout,
+                  Callback<GroupOutcome> done) override;
   void heartbeat(const std::string& group, const std::string& id, Timeout timeout,
                  Callback<void> done) override;
   void renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done) override;
