@@ -98,7 +98,8 @@ http::ServerAddress Agents::server(std::size_t agent) const {
 void Agents::on_failure(std::size_t agent, ErrorCode code) {
   if (!election::AgentChoice::is_fault_of_agent(code)) return;
   list_->on_failure(agent);
-  choice_.on_failure(agent, code, list_->next(agent), io::current_instant());
+  choice_.on_failure(agent, code, cluster_.is_gone() ? 0 : list_->next(agent),
+                     io::current_instant());
   plan_probes();
 }
 
@@ -126,6 +127,10 @@ void Agents::send_probes() {
   using election::AgentChoice;
   const auto probes = choice_.take_probes(count(), io::current_instant());
   plan_probes();
+  // A client that only serves asks no agent but the first, and must find out whether all refuse it.
+  if (cluster_.is_refused_by(0) && current() != 0) {
+    fetch(current(), encode(api::get_health, {}), AgentChoice::probe_timeout, [](const Reply&) {});
+  }
   const auto request =
       read_request("rollcall.probe", Consistency::linearizable, AgentChoice::probe_timeout);
   for (const AgentChoice::Probe& probe : probes) {
@@ -187,8 +192,10 @@ bool Channel::authorise(std::size_t agent, http::ClientRequest& request, const O
 
 void Channel::fetch(std::size_t agent, http::ClientRequest request, Duration timeout,
                     OnReply done) {
-  const auto on_error = [this, agent, done,
+  agents_.cluster().prepare(request, agents_.server(agent));
+  const auto on_error = [this, agent, done, sent = request.cluster,
                          is_read = request.method == "GET"](const http::ClientError& error) {
+    agents_.cluster().on_failure(agent, sent);
     Refusal refusal = refusal_of(error, agents_.server(agent), is_read);
     if (error.status == 401) connection_.close();  // so that the default token is read again
     if (may_be_fault_of_agent(error)) agents_.on_failure(agent, refusal.error.code);
@@ -212,7 +219,10 @@ void Channel::follow(std::size_t agent, std::string target,
 
 void Channel::follow(std::size_t agent, http::ClientRequest request,
                      const http::FollowTimeouts& timeouts, Reader reader) {
-  const auto on_error = [this, agent, on_end = reader.on_end](const http::ClientError& error) {
+  agents_.cluster().prepare(request, agents_.server(agent));
+  const auto on_error = [this, agent, sent = request.cluster,
+                         on_end = reader.on_end](const http::ClientError& error) {
+    agents_.cluster().on_failure(agent, sent);
     Refusal refusal = refusal_of(error, agents_.server(agent), /*is_read=*/true);
     // An agent that only refuses streams still serves leases.
     if (error.status == 0 && error.code != http::ClientErrorCode::exhausted) {
@@ -221,7 +231,15 @@ void Channel::follow(std::size_t agent, http::ClientRequest request,
     on_end(std::move(refusal));
   };
   if (!authorise(agent, request, on_error)) return;
-  const auto pass_on = [on_event = std::move(reader.on_event)](const http::StreamEvent& event) {
+  // A stream ends when the client's id changes, so that the agent can compare the new one.
+  const auto compared = std::make_shared<std::string>(request.cluster);
+  request.objection = [compared, judge = std::move(request.objection)](const auto& head) {
+    if (!head.cluster.empty()) *compared = head.cluster;
+    return judge(head);
+  };
+  const auto pass_on = [&cluster = agents_.cluster(), compared,
+                        on_event = std::move(reader.on_event)](const http::StreamEvent& event) {
+    if (cluster.id() != *compared) return http::Flow::stop;
     on_event(event);
     return http::Flow::go_on;
   };

@@ -10,6 +10,7 @@
 
 #include "client/api/types/status.hpp"
 #include "client/election/agent_choice.hpp"
+#include "client/own_cluster.hpp"
 #include "client/tokens.hpp"
 #include "system/http/client_connection.hpp"
 #include "system/io/process/event_loop.hpp"
@@ -61,6 +62,7 @@ class Agents {
   [[nodiscard]] std::size_t distinct_count() const { return list_->distinct_count(); }
   [[nodiscard]] std::size_t current() const { return choice_.current(); }
   [[nodiscard]] http::ServerAddress server(std::size_t agent) const;
+  [[nodiscard]] OwnCluster& cluster() { return cluster_; }
   /// Moves on to the next agent, if another might do better.
   void on_failure(std::size_t agent, ErrorCode code);
   /// Moves to another agent, but only if that one has a majority.
@@ -79,6 +81,7 @@ class Agents {
   io::EventLoop& loop_;
   Config config_;
   std::shared_ptr<io::ServerList> list_;
+  OwnCluster cluster_{list_};
   std::function<void()> on_working_;
   election::AgentChoice choice_;
   std::string latest_token_;
@@ -88,7 +91,8 @@ class Agents {
   io::Alarm probe_alarm_;
 };
 
-/// One kept connection to any of the agents. It adds the token, and reports failures to Agents.
+/// One kept connection to any of the agents. It adds the token and the cluster's id, and reports
+/// failures to Agents.
 ///
 /// Order: as for http::ClientConnection.
 class Channel {

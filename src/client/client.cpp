@@ -71,8 +71,16 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
     server.listed = {routing_->list, index, is_last ? Duration::zero() : failover_connect_timeout};
     const Token token = token_(server);
     request.token = token.value_or("");
+    routing_->cluster.prepare(request, server);
     Result<T> result = token ? send(server) : std::unexpected(token.error());
-    if (result || is_for_first || request.stop.stop_requested()) return result;
+    if (result) return result;
+    routing_->cluster.on_failure(index, request.cluster);
+    if (routing_->cluster.is_gone()) {
+      index = tried = 0;
+      routing_->start = 0;
+      continue;
+    }
+    if (is_for_first || request.stop.stop_requested()) return result;
     const http::ClientError& error = result.error();
     if (error.status / 100 != 4) list.on_failure(index);
     index = list.next(index);

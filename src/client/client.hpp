@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "client/api/operations.hpp"
+#include "client/own_cluster.hpp"
 #include "client/tokens.hpp"
 #include "system/http/client.hpp"
 
@@ -112,6 +113,7 @@ class Client {
     std::shared_ptr<io::ServerList> list;
     /// Where requests begin, so that only one of them waits for a silent server.
     std::atomic<std::size_t> start = 0;
+    OwnCluster cluster{list};
   };
 
   explicit Client(http::ServerAddress server, std::string token = {})

@@ -184,6 +184,7 @@ std::expected<void, Error> Client::wait_until_ready(std::chrono::nanoseconds tim
     // This also tries the token.
     if (ready) ready = without_value(link.call_once(api::list_services, {.timeout = each}));
     return ready || (ready.error().code != ErrorCode::not_ready &&
+                     ready.error().code != ErrorCode::no_quorum &&
                      ready.error().code != ErrorCode::unreachable);
   });
   if (auto closed = link.why_closed()) return std::unexpected(*std::move(closed));

@@ -191,7 +191,9 @@ void RemoteLeases::on_refusal(const ExchangePtr& exchange, const Refusal& refusa
     return retry_on_first_channel(exchange, refusal);
   }
   const bool is_untouched = refusal.is_unsent && exchange->answers.empty();
-  if (is_untouched && ++exchange->attempts < agents_.count()) return attempt(exchange);
+  // Once all have refused this client as one of another cluster, the first gets another chance.
+  const std::size_t allowed = agents_.count() + (agents_.cluster().is_gone() ? 1 : 0);
+  if (is_untouched && ++exchange->attempts < allowed) return attempt(exchange);
   exchange->answers.resize(exchange->batch.calls.size(), failed_call(refusal));
   finish(exchange);
 }

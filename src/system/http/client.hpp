@@ -79,6 +79,14 @@ struct ServerAddress {
   bool operator==(const ServerAddress&) const = default;
 };
 
+struct ClientResponse {
+  unsigned status = 0;
+  std::string content_type;
+  std::string body;
+  /// The value of cluster_header.
+  std::string cluster = {};
+};
+
 struct ClientRequest {
   std::string method = "GET";
   /// Path and query, already escaped (percent_encoded()).
@@ -93,12 +101,10 @@ struct ClientRequest {
   std::stop_token stop = {};
   /// Sent along over a Unix socket.
   std::vector<int> descriptors = {};
-};
-
-struct ClientResponse {
-  unsigned status = 0;
-  std::string content_type;
-  std::string body;
+  /// Sent as cluster_header unless empty.
+  std::string cluster = {};
+  /// Optional. Sees the answer first, or the head of a stream, and may make the request fail.
+  std::function<std::optional<ClientError>(const ClientResponse&)> objection = {};
 };
 
 /// Reads "HOST:PORT", "HOST" and the same behind "http://" or "https://".

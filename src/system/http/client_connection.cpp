@@ -9,6 +9,7 @@
 #include <boost/beast/http/error.hpp>
 #include <sys/eventfd.h>
 
+#include "base/cluster_header.hpp"
 #include "system/http/event_stream.hpp"
 #include "system/io/process/clock.hpp"
 #include "system/io/process/process_limits.hpp"
@@ -127,10 +128,23 @@ io::HttpRequest to_http(const ClientRequest& request, ClientConnection::Use use,
           .target = request.target,
           .headers = {{"Connection", use == ClientConnection::Use::once ? "close" : ""},
                       {"Authorization", request.token.empty() ? "" : "Bearer " + request.token},
-                      {"If-Match", request.if_match}},
+                      {"If-Match", request.if_match},
+                      {std::string(cluster_header), request.cluster}},
           .body = request.body,
           .response_limits = limits,
           .descriptors = request.descriptors};
+}
+
+using Objection = decltype(ClientRequest::objection);
+
+std::expected<ClientResponse, ClientError> accepted(io::HttpResponse response,
+                                                    const Objection& objection) {
+  ClientResponse answer{response.status, std::move(response.content_type), std::move(response.body),
+                        std::move(response.cluster)};
+  if (auto error = objection ? objection(answer) : std::nullopt) {
+    return std::unexpected(*std::move(error));
+  }
+  return answer;
 }
 
 /// Turns the body of an event stream into callbacks, and leaves any other body alone.
@@ -138,7 +152,13 @@ struct EventStreamReader {
   /// A callback may close the connection.
   void on_progress(io::HttpConnection& connection, io::HttpResponse& response) {
     if (response.status != 200 || !response.content_type.starts_with("text/event-stream")) return;
-    if (!std::exchange(has_opened, true) && callbacks.opened) callbacks.opened();
+    if (!std::exchange(has_opened, true)) {
+      if (auto head = accepted(response, objection); !head) {
+        connection.close();
+        return on_end(std::unexpected(std::move(head).error()));
+      }
+      if (callbacks.opened) callbacks.opened();
+    }
     events.feed(response.body);
     response.body.clear();
     while (connection.is_open()) {
@@ -156,11 +176,13 @@ struct EventStreamReader {
       return on_end(StreamEnd::closed);
     }
     if (!response) return on_end(std::unexpected(error_of(response.error(), server)));
+    auto answer = accepted(*std::move(response), objection);
+    if (!answer) return on_end(std::unexpected(std::move(answer).error()));
     on_end(std::unexpected(
         ClientError{.code = ClientErrorCode::bad_status,
-                    .message = "no event stream, HTTP status " + std::to_string(response->status),
-                    .status = response->status,
-                    .body = std::move(response->body)}));
+                    .message = "no event stream, HTTP status " + std::to_string(answer->status),
+                    .status = answer->status,
+                    .body = std::move(answer->body)}));
   }
 
   [[nodiscard]] Duration silence_max() const {
@@ -172,6 +194,7 @@ struct EventStreamReader {
   FollowTimeouts timeouts;
   StreamCallbacks callbacks;
   ClientConnection::OnEnd on_end;
+  Objection objection;
   EventParser events{client_response_bytes_max};  // one event can be a whole group
   bool has_opened = false;
 };
@@ -204,10 +227,9 @@ bool ClientConnection::is_open_to(const ServerAddress& server) const {
 
 void ClientConnection::fetch(const ServerAddress& server, const ClientRequest& request,
                              Duration timeout, OnResponse on_response) {
-  const auto on_result = [this, on_response](Result response) {
+  const auto on_result = [this, on_response, objection = request.objection](Result response) {
     if (!response) return on_response(std::unexpected(error_of(response.error(), server_)));
-    on_response(ClientResponse{response->status, std::move(response->content_type),
-                               std::move(response->body)});
+    on_response(accepted(*std::move(response), objection));
   };
   start(server, {.request = to_http(request, use_, {.body_bytes_max = client_response_bytes_max}),
                  .deadline = io::current_instant() + timeout,
@@ -220,8 +242,8 @@ void ClientConnection::fetch(const ServerAddress& server, const ClientRequest& r
 void ClientConnection::follow(const ServerAddress& server, const ClientRequest& request,
                               const FollowTimeouts& timeouts, StreamCallbacks callbacks,
                               OnEnd on_end) {
-  const auto reader = std::make_shared<EventStreamReader>(
-      EventStreamReader{server, timeouts, std::move(callbacks), std::move(on_end)});
+  const auto reader = std::make_shared<EventStreamReader>(EventStreamReader{
+      server, timeouts, std::move(callbacks), std::move(on_end), request.objection});
   io::HttpRequest sent = to_http(request, Use::once, {});
   if (timeouts.quick_silence.count() > 0) {
     sent.headers.emplace_back(QuickHeartbeats::header, QuickHeartbeats::value);

@@ -16,6 +16,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include "base/cluster_header.hpp"
 #include "system/http/date.hpp"
 #include "system/http/refusals.hpp"
 #include "system/http/target.hpp"
@@ -303,6 +304,8 @@ void Connection::proceed() {
   request_.presence = may_be_join ? presence_on(socket_.native_handle()) : Presence::waiting;
   if (state_ == State::closed) request_.presence = Presence::gone;
   request_.unix_socket = listener_ == Listener::tcp ? -1 : socket_.native_handle();
+  // A client would take an id that its own was never compared with for that of a successor.
+  may_name_cluster_ = !request_.header(cluster_header) || !host_.cluster().empty();
   host_.on_request(*this, request_);
   recycle(request_);
 }
@@ -353,6 +356,9 @@ void Connection::write_head(const Response& response) {
     return equals_ignoring_case(header.first, "Cache-Control");
   });
   if (!says_how_to_cache) head_.append("\r\nCache-Control: no-store");
+  if (const std::string_view cluster = host_.cluster(); may_name_cluster_ && !cluster.empty()) {
+    head_.append("\r\n").append(cluster_header).append(": ").append(cluster);
+  }
   for (const auto& [name, value] : response.headers) {
     head_.append("\r\n").append(name).append(": ").append(value);
   }

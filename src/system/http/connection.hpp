@@ -41,6 +41,8 @@ class ConnectionHost {
   /// A late answer has been given, or is not wanted any more.
   virtual void on_watcher_gone() = 0;
   [[nodiscard]] virtual const Limits& limits() const = 0;
+  /// As Policy::cluster.
+  [[nodiscard]] virtual std::string_view cluster() const = 0;
 
  protected:
   ~ConnectionHost() = default;
@@ -183,6 +185,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool only_reads_ = false;
   bool is_http_1_0_ = false;
   bool wants_quick_heartbeats_ = false;
+  bool may_name_cluster_ = true;
 
   // What is being written; it must live as long as the write.
   std::string head_;

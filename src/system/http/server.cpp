@@ -124,6 +124,9 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   void on_ready(Connection& connection) override { scheduler_.on_ready(connection); }
   void on_closed(const Connection& connection) override;
   [[nodiscard]] const Limits& limits() const override { return limits_; }
+  [[nodiscard]] std::string_view cluster() const override {
+    return policy_.cluster ? policy_.cluster() : std::string_view();
+  }
   void on_answer(Answer answer) override;
   void on_wake_streams() override;
   void on_wake(ConnectionId id) override {

@@ -72,6 +72,8 @@ struct Policy {
   std::function<void(const Request&)> on_arrival = {};
   /// Called at once for each request that on_overload will report, with its error code.
   std::function<void(std::string_view code)> on_overload_refusal = {};
+  /// Sent as cluster_header with every answer, unless it is empty. Valid until the next call.
+  std::function<std::string_view()> cluster = {};
 };
 
 struct BindError {

@@ -297,9 +297,12 @@ void RunningAgent::begin_to_answer() {
                config->settings);
   if (!server_) return;
   traffic_.start(*server_, TokenTraffic::Api::rollcall,
-                 std::bind_front(&RunningAgent::client_of, this), {work_of, on_overload},
+                 std::bind_front(&RunningAgent::client_of, this),
+                 {.classify = work_of,
+                  .on_overload = on_overload,
+                  .cluster = [this] { return cluster_gate_.id(); }},
                  [this](const http::Request& request, const http::Responder& responder) {
-                   router_->handle(request, metrics_.counted(responder));
+                   cluster_gate_.handle(request, metrics_.counted(responder), *router_);
                  });
 }
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "daemon/agent/api/agent_port.hpp"
+#include "daemon/agent/api/cluster_gate.hpp"
 #include "daemon/agent/auth/audit.hpp"
 #include "daemon/agent/auth/certificate_watch.hpp"
 #include "daemon/agent/auth/sign_in.hpp"
@@ -139,6 +140,7 @@ class RunningAgent {
   std::atomic<bool> is_whole_cluster_ = false;
   Metrics metrics_;
   http::Guard::OwnNames own_names_;
+  ClusterGate cluster_gate_{[this] { return monitor_.log(); }};
   std::optional<http::Router> router_;
   std::optional<TokenGate> gate_;
   std::optional<SignIn> sign_in_;

@@ -31,6 +31,11 @@ class GroupsBoard {
   [[nodiscard]] std::expected<ClusterLeader, Error> leader() const;
   /// How stale it is counts on from when it was published.
   [[nodiscard]] AgreementStatus status() const;
+  /// The same as in status(), but without a copy of the rest.
+  [[nodiscard]] consensus::LogId log() const {
+    const std::lock_guard lock(mutex_);
+    return status_->status.log;
+  }
   [[nodiscard]] member::IncidentTotals incident_totals() const {
     const std::lock_guard lock(mutex_);
     return incident_totals_;

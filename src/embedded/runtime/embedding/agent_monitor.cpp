@@ -27,6 +27,11 @@ Duration AgentMonitor::paused_time() const {
   return agent_.impl_->board()->numbers().paused_time;
 }
 
+std::optional<LifeId> AgentMonitor::log() const {
+  const auto& agreement = agent_.impl_->agreement();
+  return agreement ? std::optional(agreement->board().log()) : std::nullopt;
+}
+
 std::vector<LimitUsage> AgentMonitor::service_limits() const {
   const member::ServiceUsage used = agent_.impl_->board()->numbers().services;
   return {{"serving", used.holds, member::ServiceHolds::holds_max},

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <vector>
 
+#include "base/ids.hpp"
 #include "base/time.hpp"
 #include "protocol/member/log/incident.hpp"
 #include "rollcall/agent.hpp"
@@ -25,6 +27,9 @@ class AgentMonitor {
   /// They count from the first on_incident().
   [[nodiscard]] member::IncidentTotals totals() const;
   [[nodiscard]] Duration paused_time() const;
+  /// The id of the member's Raft log, which is nobody's until it has one. Empty if agreement is
+  /// off.
+  [[nodiscard]] std::optional<LifeId> log() const;
   /// The limits of the member's own services.
   [[nodiscard]] std::vector<LimitUsage> service_limits() const;
 

@@ -7,6 +7,8 @@
 #include <boost/beast/http/basic_dynamic_body.hpp>
 #include <boost/beast/http/parser.hpp>
 
+#include "base/cluster_header.hpp"
+
 namespace rollcall::io {
 namespace {
 
@@ -89,6 +91,7 @@ void HttpResponseParser::on_head() {
   has_head_ = true;
   response_.status = head.result_int();
   response_.content_type = std::string(head[boost::beast::http::field::content_type]);
+  response_.cluster = std::string(head[std::string(cluster_header)]);
 }
 
 }  // namespace rollcall::io

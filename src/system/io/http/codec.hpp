@@ -39,6 +39,7 @@ struct HttpResponse {
   unsigned status = 0;
   std::string content_type = {};
   std::string body = {};
+  std::string cluster = {};  // the value of cluster_header
 };
 
 /// `host` is the value of the Host header.
