@@ -34,12 +34,16 @@ class Exchange:
     body: bytes
     connection: Connection
     _writer: asyncio.StreamWriter
+    #: The id that the head of the answer names, unless it is empty.
+    cluster: str = ""
 
     @property
     def is_open(self) -> bool:
         return self.connection.closed > now()
 
     def write(self, data: bytes) -> None:
+        if self.cluster and data.startswith(b"HTTP/1.1 "):
+            data = data.replace(b"\r\n", f"\r\nX-Rollcall-Cluster: {self.cluster}\r\n".encode(), 1)
         if self.is_open and not self._writer.is_closing():
             self._writer.write(data)
 

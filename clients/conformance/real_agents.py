@@ -7,6 +7,7 @@ import functools
 import http.client
 import json
 import os
+import shutil
 import signal
 import ssl
 import subprocess
@@ -80,6 +81,13 @@ class Agent:
         await _run(self._cluster.program, "recover", "--data-dir", self.directory / "data",
                    "--key-file", self.directory / "cluster.key", "--yes")
         self.start()
+
+    async def found_anew(self) -> None:
+        """Makes this agent a new cluster, as after the loss of all disks."""
+        self.kill()
+        shutil.rmtree(self.directory / "data")
+        self.start()
+        await self.ask("POST", "/v1/bootstrap")
 
     async def ask(self, method: str, path: str, body: object = None) -> Any:
         """Repeats the request until it succeeds."""

@@ -95,6 +95,14 @@ class ScriptedAgents:
         self.bell_status = 200
         self.bell_requests = 0
         self.bells: dict[tuple[int, str], Exchange] = {}
+        #: The id of each agent's cluster. One without an id is like an agent of 0.4.0.
+        self.clusters: dict[int, str] = {}
+        #: The clusters whose clients every agent serves, as after a restore.
+        self.predecessors: set[str] = set()
+        #: These agents close each connection without an answer, and record nothing.
+        self.down: set[int] = set()
+        #: The agents that have refused a request as one of another cluster, once for each.
+        self.refusals: list[int] = []
         self._stage = stage
         self._api_token = secrets.token_urlsafe()
         self._by_id: dict[str, Hold] = {}
@@ -183,7 +191,16 @@ class ScriptedAgents:
         try:
             expect(exchange.headers.get("authorization") == f"Bearer {self._api_token}",
                    f"{exchange.method} {exchange.path} lacks the API token in ROLLCALL_TOKEN")
+            exchange.cluster = self.clusters.get(agent, "")
+            shown = exchange.headers.get("x-rollcall-cluster", exchange.cluster)
             match exchange.method, exchange.path:
+                case _ if agent in self.down:
+                    exchange.hang_up()
+                case _ if exchange.cluster and shown not in {exchange.cluster, *self.predecessors}:
+                    self.log(agent, f"< {exchange.method} {exchange.path} of {shown} > 421")
+                    self.refusals.append(agent)
+                    refusal = error(421, "other-cluster", "this agent belongs to another cluster")
+                    exchange.write(http_server.response(421, refusal))
                 case "POST", "/v1/leases":
                     self._on_calls(agent, exchange)
                 case "GET", "/v1/watches":

@@ -52,6 +52,7 @@ type agent struct {
 	network, address string
 	tlsHost          string // empty without TLS
 	credentials      *credentials
+	cluster          *ownCluster
 	// hasReached says whether any agent of this client has ever answered.
 	hasReached *atomic.Bool
 	// isRemote says whether the latest connection has left this network namespace.
@@ -120,6 +121,8 @@ type request struct {
 	wantsHeartbeats bool
 	// isStale, unless it is nil, is set to whether the agent says that it may be cut off.
 	isStale *bool
+	// cluster, unless it is nil, is set to the id under which the agent has served the request.
+	cluster *string
 }
 
 var errTimeout = errors.New("timed out")
@@ -165,9 +168,22 @@ func (a *agent) send(ctx context.Context, r request) (io.ReadCloser, *failure) {
 	if r.wantsHeartbeats {
 		out.Header.Set("X-Rollcall-Heartbeat", "1s")
 	}
+	sent := a.cluster.idFor(a)
+	if sent != "" {
+		out.Header.Set(clusterHeader, sent)
+	}
 	response, err := a.pools[r.pool].RoundTrip(out)
 	if err != nil {
+		a.cluster.accepts(a, sent, 0, "")
 		return nil, a.unanswered(ctx, err, isConnected.Load())
+	}
+	told := response.Header.Get(clusterHeader)
+	if !a.cluster.accepts(a, sent, response.StatusCode, told) {
+		response.Body.Close()
+		return nil, a.unavailable("the agent at %s belongs to another cluster", a.name)
+	}
+	if r.cluster != nil {
+		*r.cluster = cmp.Or(told, sent)
 	}
 	if r.isStale != nil {
 		*r.isStale = response.Header.Get("X-Rollcall-Stale") != ""
@@ -185,6 +201,9 @@ func (a *agent) send(ctx context.Context, r request) (io.ReadCloser, *failure) {
 		return nil, a.stranger(response.StatusCode)
 	}
 	a.hasReached.Store(true)
+	if refusal.Error.Code == otherCluster {
+		a.cluster.onRefusal(a, sent, refusal.Error.Message)
+	}
 	return nil, a.failureOf(response.StatusCode, refusal.Error)
 }
 

@@ -5,6 +5,8 @@ package rollcall
 
 import (
 	"context"
+	"encoding/json"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -26,8 +28,9 @@ type agents struct {
 	endVisit context.CancelFunc
 }
 
-func newAgents(addresses []string, credentials *credentials) (*agents, error) {
+func newAgents(addresses []string, credentials *credentials, log *logger) (*agents, error) {
 	a := &agents{}
+	cluster := newOwnCluster(log)
 	hasReached := new(atomic.Bool)
 	for _, address := range addresses {
 		address = strings.TrimSpace(address)
@@ -38,8 +41,10 @@ func newAgents(addresses []string, credentials *credentials) (*agents, error) {
 		if err != nil {
 			return nil, err
 		}
+		one.cluster = cluster
 		a.all = append(a.all, one)
 	}
+	cluster.all = a.all
 	a.visit, a.endVisit = context.WithCancel(context.Background())
 	return a, nil
 }
@@ -69,6 +74,17 @@ func (a *agents) returnToFirst() {
 	defer a.mu.Unlock()
 	if a.current != 0 {
 		a.moveTo(0)
+	}
+}
+
+// askOthers is for a caller that uses only the first agent, and that this one has refused as of
+// another cluster. It finds out whether all do.
+func (a *agents) askOthers(ctx context.Context) {
+	probe := request{pool: otherPool, method: http.MethodGet, path: "/healthz", timeout: time.Second}
+	for _, other := range a.all[1:] {
+		if failed := other.ask(ctx, probe, json.Valid); failed == nil || failed.code != otherCluster {
+			return
+		}
 	}
 }
 

@@ -69,11 +69,12 @@ func New(config Config) (*Client, error) {
 	if len(addresses) == 0 {
 		addresses = strings.Split(cmp.Or(os.Getenv("ROLLCALL_HTTP"), "127.0.0.1:7480"), ",")
 	}
-	agents, err := newAgents(addresses, credentials)
+	log := &logger{out: config.Logger}
+	agents, err := newAgents(addresses, credentials, log)
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{agents: agents, log: &logger{out: config.Logger}}
+	c := &Client{agents: agents, log: log}
 	c.session = newSession(agents, c.log)
 	c.closing, c.beginClose = context.WithCancel(context.Background())
 	c.finishClose = sync.OnceFunc(func() {

@@ -59,7 +59,7 @@ type failure struct {
 	// isRefusal means that it is useless to ask this agent again, and isFinal that it is useless
 	// to ask any.
 	isRefusal, isFinal bool
-	// isUnsent means that there was no connection, so the request has had no effect.
+	// isUnsent means that the request has had no effect, as without a connection.
 	isUnsent bool
 }
 
@@ -77,6 +77,8 @@ func (a *agent) failureOf(status int, detail errorDetail) *failure {
 	f.code = detail.Code
 	switch {
 	case status < 400 || status >= 500 || status == http.StatusRequestTimeout:
+	case detail.Code == otherCluster:
+		f.isUnsent = true
 	case detail.Code == "unknown-stream":
 		f.message = "the agent at " + a.name + " " + unknownStream
 	case detail.Code == "unknown-path":

@@ -26,6 +26,7 @@ type eventStream struct {
 	watchdog      *time.Timer
 	timeout       time.Duration
 	hasHeartbeats bool
+	cluster       string
 }
 
 // openStream returns once the first event, which must have this name, is decoded into greeting.
@@ -35,6 +36,7 @@ func (a *agent) openStream(ctx context.Context, r request, name string,
 	s := &eventStream{agent: a, ctx: ctx, timeout: r.timeout}
 	s.watchdog = time.AfterFunc(r.timeout, func() { cancel(errTimeout) })
 	defer s.watchdog.Stop()
+	r.cluster = &s.cluster
 	body, failed := a.send(ctx, r)
 	if failed != nil {
 		cancel(nil)
@@ -53,6 +55,9 @@ func (a *agent) openStream(ctx context.Context, r request, name string,
 	a.hasReached.Store(true)
 	return s, nil
 }
+
+// isOutdated says whether the client has learnt an id that the stream's agent has not seen.
+func (s *eventStream) isOutdated() bool { return !s.agent.cluster.has(s.cluster) }
 
 // next returns the next event. Its data is valid until the next call.
 func (s *eventStream) next() (name string, data []byte, failed *failure) {

@@ -196,6 +196,10 @@ func (f *feed) read(s *sharedStream, events *eventStream, tried *attempts) *fail
 		if failed != nil {
 			return failed
 		}
+		if events.isOutdated() {
+			s.end(errReopen)
+			return nil
+		}
 		var err error
 		switch name {
 		case heartbeatEvent:

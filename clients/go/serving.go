@@ -34,11 +34,12 @@ type Service struct {
 
 // Serving is a registered instance of a service.
 type Serving struct {
-	agent *agent
-	log   *logger
-	body  []byte
-	ttl   time.Duration
-	id    string
+	agents *agents
+	agent  *agent
+	log    *logger
+	body   []byte
+	ttl    time.Duration
+	id     string
 
 	stop context.CancelFunc
 	done chan struct{}
@@ -47,8 +48,8 @@ type Serving struct {
 // Serve registers an instance at the client's first agent. It stays until [Serving.Close], until
 // the client is closed, or until the process ends. The context covers only the registration.
 func (c *Client) Serve(ctx context.Context, service Service) (*Serving, error) {
-	s := &Serving{agent: c.agents.all[0], log: c.log, ttl: cmp.Or(service.TTL, defaultTTL),
-		done: make(chan struct{})}
+	s := &Serving{agents: c.agents, agent: c.agents.all[0], log: c.log,
+		ttl: cmp.Or(service.TTL, defaultTTL), done: make(chan struct{})}
 	if err := checkTTL(s.ttl); err != nil {
 		return nil, err
 	}
@@ -107,6 +108,9 @@ func (s *Serving) register(ctx context.Context) (*registration, *failure) {
 		path: "/v1/self/serving", body: s.body, timeout: serviceTimeout}, "serving", r)
 	if failed != nil {
 		r.close()
+		if failed.code == otherCluster {
+			s.agents.askOthers(ctx)
+		}
 		return nil, failed
 	}
 	go func() {
@@ -146,7 +150,7 @@ func (s *Serving) keep(ctx context.Context, r *registration) {
 	defer context.AfterFunc(r.open, cancel)()
 	for pause := s.ttl / 4; sleep(wanted, pause); {
 		failed := s.agent.ask(wanted, renewal, json.Valid)
-		if failed != nil && failed.code == "unknown-stream" {
+		if failed != nil && (failed.code == "unknown-stream" || failed.code == otherCluster) {
 			return
 		}
 		s.warn(wanted, failed)

@@ -77,6 +77,17 @@ async def a_service_returns_after_a_pause_or_a_cut(stage: Stage) -> None:
 
 
 @real("discovery")
+async def a_service_returns_after_a_new_founding(stage: Stage) -> None:
+    """Only the first agent takes services, but the client must hear the refusals of all."""
+    cluster = await Cluster.start(stage)
+    agent, = cluster.agents
+    port, address = listen(stage, agent)
+    await serve(await cluster.driver(agent.http, f"unix:{agent.socket}"), port, SHORT_TTL)
+    await agent.found_anew()
+    await (await cluster.driver()).job("watch-service", "checkout").shows(address)
+
+
+@real("discovery")
 async def none_is_not_said_for_could_not_ask(stage: Stage) -> None:
     cluster = await Cluster.start(stage)
     agent, = cluster.agents

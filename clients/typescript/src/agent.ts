@@ -6,7 +6,8 @@ import * as tls from 'node:tls';
 import { refuse } from './checks.js';
 import type { Credentials } from './credentials.js';
 import { DeniedError, messageOf } from './errors.js';
-import { type ErrorDetail, Failure } from './failure.js';
+import { type ErrorDetail, Failure, OTHER_CLUSTER } from './failure.js';
+import { CLUSTER_HEADER, type OwnCluster } from './own_cluster.js';
 import { onAbort } from './signals.js';
 import { startTimeout } from './time.js';
 
@@ -33,6 +34,8 @@ export interface Request {
   timeoutMs: number;
   signal: AbortSignal;
   wantsHeartbeats?: boolean;
+  /** Called in place of a stream's events once the client has an id that its agent has not seen. */
+  onOutdated?: () => void;
 }
 
 /** Makes HTTP requests to one address. They reject with a Failure, and keep no process alive. */
@@ -43,7 +46,7 @@ export class Agent {
   /** `shared.hasReached` says whether any agent of this client has ever answered. */
   constructor(
     readonly name: string,
-    private readonly shared: { credentials: Credentials; hasReached: boolean },
+    private readonly shared: { credentials: Credentials; cluster: OwnCluster; hasReached: boolean },
   ) {
     const [, secure, host, ipv6, port = '7480'] = TCP_ADDRESS.exec(name) ?? [];
     const found = host ?? ipv6;
@@ -88,10 +91,14 @@ export class Agent {
     greeting: string,
     onEvent: (name: string, data: unknown) => void,
   ): Promise<never> {
-    const { response, finish, setTimeoutMs } = await this.#send(request);
+    const { response, finish, setTimeoutMs, servedAs } = await this.#send(request);
     let [rest, name, hasHeartbeats, hasBegun] = ['', '', false, false];
     try {
       for await (const chunk of response as AsyncIterable<string>) {
+        if (request.onOutdated && servedAs !== this.shared.cluster.id) {
+          request.onOutdated();
+          break;
+        }
         const lines = chunk.split('\n');
         lines[0] = rest + (lines[0] ?? '');
         rest = lines.pop() ?? '';
@@ -121,8 +128,12 @@ export class Agent {
     response: http.IncomingMessage;
     finish: () => void;
     setTimeoutMs: (ms: number | undefined) => void;
+    /** The id of the cluster under which the agent has served the request. */
+    servedAs: string;
   }> {
-    const outgoing = this.#start(request);
+    const { cluster } = this.shared;
+    const sent = cluster.idFor(this.name);
+    const outgoing = this.#start(request, sent);
     let response: http.IncomingMessage | undefined;
     const destroy = (why: string): unknown => (response ?? outgoing).destroy(new Error(why));
     let cancelTimeout: (() => void) | undefined;
@@ -138,19 +149,34 @@ export class Agent {
     setTimeoutMs(request.timeoutMs);
     try {
       response = await this.#responseTo(outgoing);
-      if (response.statusCode === 200) return { response, finish, setTimeoutMs };
-      throw this.#refusal(response.statusCode ?? 0, await this.#readAll(response));
+      const [status, told] = [
+        response.statusCode ?? 0,
+        String(response.headers[CLUSTER_HEADER] ?? ''),
+      ];
+      if (!cluster.accepts(this.name, sent, status, told)) {
+        response.destroy();
+        throw new Failure(this.name, `the agent at ${this.name} belongs to another cluster`);
+      }
+      if (status === 200) return { response, finish, setTimeoutMs, servedAs: told || sent };
+      const refusal = this.#refusal(status, await this.#readAll(response));
+      if (refusal.code === OTHER_CLUSTER) cluster.onRefusal(this.name, sent, refusal.message);
+      throw refusal;
     } catch (failure) {
+      if (response === undefined) cluster.accepts(this.name, sent, 0, '');
       finish();
       throw failure;
     }
   }
 
-  #start({ pool, method, path, body = '', wantsHeartbeats }: Request): http.ClientRequest {
+  #start(
+    { pool, method, path, body = '', wantsHeartbeats }: Request,
+    cluster: string,
+  ): http.ClientRequest {
     const token = this.shared.credentials.token();
     const headers = {
       'Content-Length': Buffer.byteLength(body),
       ...(token && { Authorization: `Bearer ${token}` }),
+      ...(cluster && { [CLUSTER_HEADER]: cluster }),
       ...(wantsHeartbeats && { 'X-Rollcall-Heartbeat': '1s' }),
     };
     const target = this.#target;

@@ -3,7 +3,9 @@
 import { Agent } from './agent.js';
 import { refuse } from './checks.js';
 import type { Credentials } from './credentials.js';
-import { Attempts, type Failure } from './failure.js';
+import { Attempts, type Failure, OTHER_CLUSTER } from './failure.js';
+import type { Logger } from './logger.js';
+import { OwnCluster } from './own_cluster.js';
 import { RETRY_MS, sleep } from './time.js';
 
 /** How long a lookup or a registration waits for an agent to come back. */
@@ -18,9 +20,9 @@ export class Agents {
   #current: Agent;
   readonly #all: Agent[];
 
-  constructor(addresses: readonly string[], credentials: Credentials) {
-    const shared = { credentials, hasReached: false };
+  constructor(addresses: readonly string[], credentials: Credentials, logger: Logger) {
     const names = new Set(addresses.map((address) => address.trim()));
+    const shared = { credentials, cluster: new OwnCluster([...names], logger), hasReached: false };
     this.#all = [...names].map((name) => new Agent(name, shared));
     this.count = names.size;
     this.first = this.#current = this.#all[0] ?? refuse('agents', [], 'one or more');
@@ -40,6 +42,20 @@ export class Agents {
 
   returnToFirst(): void {
     this.#moveTo(this.first);
+  }
+
+  /**
+   * For a caller that uses only the first agent, and that this one has refused as of another
+   * cluster. It finds out whether all do.
+   */
+  async askOthers(signal: AbortSignal): Promise<void> {
+    const probe = { pool: 'other', method: 'GET', path: '/healthz', timeoutMs: 1000 } as const;
+    for (const other of this.#all.slice(1)) {
+      const code = await other
+        .ask({ ...probe, signal }, () => '')
+        .catch((failure: unknown) => (failure as Failure).code);
+      if (code !== OTHER_CLUSTER) return;
+    }
   }
 
   close(): void {

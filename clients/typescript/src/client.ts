@@ -41,8 +41,9 @@ export class Client {
     checkKeys(options, OPTIONS);
     const addresses = options.agents ?? (process.env.ROLLCALL_HTTP || '127.0.0.1:7480').split(',');
     if (!Array.isArray(addresses)) refuse('agents', addresses, 'an array of addresses');
-    const agents = new Agents(addresses, loadCredentials(options));
-    this.#session = new Session(agents, new Logger(options.logger));
+    const logger = new Logger(options.logger);
+    const agents = new Agents(addresses, loadCredentials(options), logger);
+    this.#session = new Session(agents, logger);
     this.#lookups = new Lookups(agents, this.#session.logger);
   }
 
@@ -95,7 +96,7 @@ export class Client {
    */
   async serve(service: types.Service, options: CallOptions = {}): Promise<types.Serving> {
     checkKeys(options, ['signal']);
-    const registrar = new Registrar(this.#session.agents.first, this.#session.logger, service);
+    const registrar = new Registrar(this.#session.agents, this.#session.logger, service);
     return this.#run(options, async (signal) => {
       const first = await retry(1, signal, () => registrar.register(signal));
       const life = new Scope(this.#closing.signal);

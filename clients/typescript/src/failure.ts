@@ -12,6 +12,8 @@ import {
 export const UNKNOWN_STREAM =
   "does not know this client's stream; it has restarted, or is behind a load balancer";
 
+export const OTHER_CLUSTER = 'other-cluster';
+
 export interface ErrorDetail {
   code: string;
   message: string;
@@ -26,7 +28,7 @@ export class Failure extends Error {
   isRefusal = false;
   /** It is useless to ask any agent. */
   isFinal = false;
-  /** There was no connection, so the request has had no effect. */
+  /** The request has had no effect, as without a connection. */
   isUnsent = false;
 
   constructor(
@@ -41,6 +43,8 @@ export class Failure extends Error {
     const failure = new Failure(agent, `the agent at ${agent} says: ${message}`);
     failure.code = code;
     if (code === 'unknown-stream') failure.message = `the agent at ${agent} ${UNKNOWN_STREAM}`;
+    failure.isUnsent = code === OTHER_CLUSTER;
+    if (failure.isUnsent) return failure;
     if (status < 400 || status >= 500 || status === 408 || code === 'unknown-stream') {
       return failure;
     }

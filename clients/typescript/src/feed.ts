@@ -140,7 +140,12 @@ export class Feed {
     const target = { pool: 'other', method: 'GET', path: '/v1/watches' } as const;
     const request = { ...target, timeoutMs: STREAM_TIMEOUT_MS, signal, wantsHeartbeats: true };
     try {
-      return await agent.follow(request, 'stream', this.#onEvent.bind(this, stream));
+      const onOutdated = (): void => stream.abort(REOPEN);
+      return await agent.follow(
+        { ...request, onOutdated },
+        'stream',
+        this.#onEvent.bind(this, stream),
+      );
     } catch (failure) {
       if (signal.reason === REOPEN || this.session.signal.aborted) return undefined;
       return signal.reason instanceof Failure ? signal.reason : (failure as Failure);

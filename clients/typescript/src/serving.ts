@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-import type { Agent } from './agent.js';
+import type { Agents } from './agents.js';
 import { checkBody, checkKeys, checkTtl } from './checks.js';
-import type { Failure } from './failure.js';
+import { type Failure, OTHER_CLUSTER } from './failure.js';
 import { END_TIMEOUT_MS } from './hold.js';
 import type { Logger } from './logger.js';
 import { onAbort, Scope } from './signals.js';
@@ -20,13 +20,13 @@ export interface Registration {
   stream: AbortController;
 }
 
-/** Keeps one instance of a service registered at one agent. */
+/** Keeps one instance of a service registered at the first agent. */
 export class Registrar {
   readonly #body: string;
   readonly #intervalMs: number;
 
   constructor(
-    private readonly agent: Agent,
+    private readonly agents: Agents,
     private readonly logger: Logger,
     service: Service,
   ) {
@@ -46,11 +46,16 @@ export class Registrar {
     return new Promise<Registration>((resolve, reject) => {
       const onEvent = (_: string, names: unknown): void =>
         resolve({ ...(names as Registration), stream });
-      void this.agent
+      void this.agents.first
         .follow({ ...request, signal: stream.signal }, 'serving', onEvent)
         .catch(reject)
         .finally(() => stream.abort());
-    }).finally(unlink);
+    })
+      .finally(unlink)
+      .catch(async (failure: unknown) => {
+        if ((failure as Failure).code === OTHER_CLUSTER) await this.agents.askOthers(signal);
+        throw failure;
+      });
   }
 
   /** Registers again whenever that is needed, and deregisters when the signal is aborted. */
@@ -74,13 +79,13 @@ export class Registrar {
     for (let pause = this.#intervalMs; await sleep(pause, wanted.signal);) {
       try {
         const request = { ...renewal, signal: wanted.signal };
-        if (await this.agent.ask(request, (_, isStale) => isStale)) {
-          const why = `its agent at ${this.agent.name} may be cut off from the cluster`;
+        if (await this.agents.first.ask(request, (_, isStale) => isStale)) {
+          const why = `its agent at ${this.agents.first.name} may be cut off from the cluster`;
           this.logger.warnRarely('others may not find a service', `${id}: ${why}`);
         }
         pause = this.#intervalMs;
       } catch (error) {
-        if ((error as Failure).code === 'unknown-stream') stream.abort();
+        if (['unknown-stream', OTHER_CLUSTER].includes((error as Failure).code)) stream.abort();
         if (!wanted.signal.aborted) this.#warn(id, error as Failure);
         pause = RETRY_MS;
       }
@@ -89,7 +94,7 @@ export class Registrar {
     if (stream.signal.aborted) return;
     // Closing the stream would do, but with this the instance is gone when `close` returns.
     const removal = { ...target, method: 'DELETE', timeoutMs: END_TIMEOUT_MS };
-    await this.agent.ask({ ...removal, signal: stream.signal }, Boolean).catch(Boolean);
+    await this.agents.first.ask({ ...removal, signal: stream.signal }, Boolean).catch(Boolean);
     stream.abort();
   }
 

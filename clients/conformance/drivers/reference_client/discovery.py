@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from . import errors
 from .hold import RETRY_SECONDS
 from .session import failure_of
-from .transport import FAILURES, Connection, agent_addresses
+from .transport import FAILURES, OWN_CLUSTER, Connection, agent_addresses
 
 TIMEOUT_SECONDS = 4
 #: An agent says about once a second that it is stale.
@@ -94,6 +94,10 @@ class Discovery:
         while True:
             with contextlib.suppress(errors.Unavailable):
                 await _attempt(self._first, register())
+            if OWN_CLUSTER.is_refused_by(self._first):  # it must find out whether all refuse
+                for agent in agent_addresses()[1:]:
+                    with contextlib.suppress(errors.Error):
+                        await _attempt(agent, _ask(agent, "GET", "/healthz"))
             await asyncio.sleep(RETRY_SECONDS)
 
     async def watch(self, kind: str, name: str, on_state: Callable[[list[str]], None]) -> None:

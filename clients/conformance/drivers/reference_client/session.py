@@ -48,7 +48,8 @@ class _Queued:
 
 
 def failure_of(agent: str, status: int, message: str) -> Failed:
-    kind = REFUSALS.get(status, errors.Invalid) if 400 <= status < 500 else errors.Unavailable
+    is_refusal = 400 <= status < 500 and status != 421
+    kind = REFUSALS.get(status, errors.Invalid) if is_refusal else errors.Unavailable
     return Failed(agent, kind(f"the agent at {agent}: {message}"))
 
 

@@ -6,12 +6,18 @@ import os
 import ssl
 from collections.abc import AsyncIterator
 
+from .own_cluster import OwnCluster
+
 #: What a connection raises if it breaks, times out, or gets something other than HTTP.
 FAILURES = (OSError, EOFError, ValueError, LookupError, asyncio.LimitOverrunError)
 
 
 def agent_addresses() -> list[str]:
     return os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480").split(",")
+
+
+#: This client's agents come from the environment, so a process has one cluster.
+OWN_CLUSTER = OwnCluster(agent_addresses())
 
 
 class Connection:
@@ -32,6 +38,18 @@ class Connection:
 
     async def request(self, method: str, target: str, body: bytes = b"") -> int:
         """Returns the status. Read the body next."""
+        sent, status, told = OWN_CLUSTER.id_for(self.address), 0, ""
+        try:
+            status = await self._exchange(method, target, body, sent)
+            told = self._headers.get("x-rollcall-cluster", "")
+        finally:
+            is_own = OWN_CLUSTER.accepts(self.address, sent, status, told)
+        if not is_own:
+            raise ConnectionError("this agent belongs to another cluster")
+        self._served_as = told or sent
+        return status
+
+    async def _exchange(self, method: str, target: str, body: bytes, cluster: str) -> int:
         if self._writer is None or self._reader.at_eof():
             self.close()
             self._reader: asyncio.StreamReader
@@ -39,10 +57,12 @@ class Connection:
         token = os.environ.get("ROLLCALL_TOKEN")
         head = [f"{method} {target} HTTP/1.1", "Host: localhost", f"Content-Length: {len(body)}",
                 "X-Rollcall-Heartbeat: 1s",
+                *([f"X-Rollcall-Cluster: {cluster}"] if cluster else []),
                 *([f"Authorization: Bearer {token}"] if token else [])]
         self._writer.write("\r\n".join([*head, "", ""]).encode() + body)
-        first, *lines = (await self._reader.readuntil(b"\r\n\r\n")).decode().lower().splitlines()
-        self._headers = dict(line.split(": ", 1) for line in lines if line)
+        first, *lines = (await self._reader.readuntil(b"\r\n\r\n")).decode().splitlines()
+        fields = (line.split(": ", 1) for line in lines if line)
+        self._headers = {name.lower(): value for name, value in fields}
         return int(first.split()[1])
 
     async def body(self) -> bytes:
@@ -53,6 +73,8 @@ class Connection:
         rest = b""
         while size := int(await self._reader.readline(), 16):
             *lines, rest = (rest + (await self._reader.readexactly(size + 2))[:-2]).split(b"\n")
+            if self._served_as != OWN_CLUSTER.id:
+                raise ConnectionError("this agent has not seen the id of the client's cluster")
             for line in lines:
                 yield line.decode()
 

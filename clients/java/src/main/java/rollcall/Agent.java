@@ -41,6 +41,7 @@ final class Agent {
 
   private final Credentials credentials;
   private final Threads threads;
+  private final OwnCluster cluster;
   /** Whether any agent of this client has ever answered. */
   private final AtomicBoolean hasReached;
   /** The newest comes first. A connection belongs to the thread that removes it. */
@@ -48,11 +49,13 @@ final class Agent {
 
   private record Idle(Connection connection, long since) {}
 
-  Agent(String name, Credentials credentials, Threads threads, AtomicBoolean hasReached) {
+  Agent(String name, Credentials credentials, Threads threads, OwnCluster cluster,
+      AtomicBoolean hasReached) {
     this.name = name;
     this.address = Address.parse(name);
     this.credentials = credentials;
     this.threads = threads;
+    this.cluster = cluster;
     this.hasReached = hasReached;
   }
 
@@ -91,10 +94,11 @@ final class Agent {
   private <T> T ask(Connection connection, Request request, long deadline,
       Function<Reply, T> decoder) throws Failure {
     Timer.Alarm watchdog = abortAfter(deadline - Moment.ticks(), connection);
+    String sent = cluster.idFor(name);
     int status;
     JsonNode body;
     try {
-      status = send(connection, request, "");
+      status = send(connection, request, sent, "");
       body = readJson(connection);
     } catch (IOException error) {
       throw failureOf(connection, error);
@@ -103,7 +107,7 @@ final class Agent {
     }
     try {
       if (status != 200) {
-        throw refusal(status, body);
+        throw refusal(status, body, sent);
       }
       T answer = decoder.apply(
           new Reply(body, connection.isStale(), () -> connection.abort("not needed")));
@@ -123,6 +127,8 @@ final class Agent {
 
     private final Connection connection;
     private final long timeout;
+    /** The id of the cluster under which the agent has served it. */
+    private final String servedAs;
     private boolean hasHeartbeats;
 
     Stream(Connection connection, Request request, String firstEvent, boolean wantsHeartbeats)
@@ -132,10 +138,12 @@ final class Agent {
       Timer.Alarm watchdog = abortAfter(timeout, connection);
       try {
         String headers = wantsHeartbeats ? "X-Rollcall-Heartbeat: 1s\r\n" : "";
-        int status = send(connection, request, headers);
+        String sent = cluster.idFor(name);
+        int status = send(connection, request, sent, headers);
         if (status != 200) {
-          throw refusal(status, readJson(connection));
+          throw refusal(status, readJson(connection), sent);
         }
+        servedAs = connection.cluster().isEmpty() ? sent : connection.cluster();
         Event first = read();
         if (first == null || !first.name().equals(firstEvent)) {
           throw stranger(status);
@@ -147,6 +155,11 @@ final class Agent {
       } finally {
         watchdog.cancel();
       }
+    }
+
+    /** Whether the client has learnt an id that this stream's agent has not seen. */
+    boolean isOutdated() {
+      return !servedAs.equals(cluster.id());
     }
 
     Event next() throws Failure {
@@ -188,7 +201,25 @@ final class Agent {
     return watchdog;
   }
 
-  private int send(Connection connection, Request request, String headers) throws IOException {
+  /** Sends the id of the client's cluster along, unless it is empty. */
+  private int send(Connection connection, Request request, String id, String headers)
+      throws IOException, Failure {
+    int status;
+    try {
+      String own = id.isEmpty() ? "" : "X-Rollcall-Cluster: " + id + "\r\n";
+      status = transmit(connection, request, own + headers);
+    } catch (IOException error) {
+      cluster.accepts(name, id, 0, "");
+      throw error;
+    }
+    if (!cluster.accepts(name, id, status, connection.cluster())) {
+      connection.abort("another cluster");
+      throw unavailable("the agent at " + name + " belongs to another cluster");
+    }
+    return status;
+  }
+
+  private int transmit(Connection connection, Request request, String headers) throws IOException {
     if (!connection.isConnected()) {
       connection.connect(address, credentials.tls(), threads);
     }
@@ -228,12 +259,16 @@ final class Agent {
     }
   }
 
-  private Failure refusal(int status, JsonNode body) {
+  private Failure refusal(int status, JsonNode body, String sent) {
     if (!body.path("error").hasNonNull("code")) {
       return stranger(status);
     }
     hasReached.set(true);
-    return Failure.of(name, status, body.get("error"));
+    Failure failure = Failure.of(name, status, body.get("error"));
+    if (failure.code.equals(Failure.OTHER_CLUSTER)) {
+      cluster.onRefusal(name, sent, failure.getMessage());
+    }
+    return failure;
   }
 
   /** Aborts the connection, with the reason "closed" unless it has one. */

@@ -17,8 +17,10 @@ final class Agents {
   Agents(ClientOptions options, Threads threads, Runnable onMove) {
     Credentials credentials = Credentials.load(options);
     var hasReached = new AtomicBoolean();
-    all = options.agents.stream().map(String::strip).distinct()
-        .map(name -> new Agent(name, credentials, threads, hasReached)).toList();
+    List<String> names = options.agents.stream().map(String::strip).distinct().toList();
+    var cluster = new OwnCluster(names, threads);
+    all = names.stream()
+        .map(name -> new Agent(name, credentials, threads, cluster, hasReached)).toList();
     if (all.isEmpty()) {
       throw Checks.refusal("agents", all, "one or more");
     }
@@ -45,6 +47,23 @@ final class Agents {
 
   void returnToFirst() {
     move(current(), 0);
+  }
+
+  /**
+   * For a caller that uses only the first agent, and that this one has refused as of another
+   * cluster. It finds out whether all do.
+   */
+  void askOthers() {
+    for (Agent other : all.subList(1, all.size())) {
+      try {
+        other.ask(new Agent.Request("GET", "/healthz", "", Moment.SECOND), ok -> ok);
+        return;
+      } catch (Failure failure) {
+        if (!failure.code.equals(Failure.OTHER_CLUSTER)) {
+          return;
+        }
+      }
+    }
   }
 
   private void move(Agent from, int to) {

@@ -52,6 +52,7 @@ final class Connection {
   private boolean isReusable;
   private boolean isInChunk;
   private boolean isStale;
+  private String cluster = "";
   /** Of the body, or of its present chunk. */
   private long bytesLeft;
 
@@ -85,6 +86,11 @@ final class Connection {
   /** The latest answer says that the agent may be cut off from the cluster. */
   boolean isStale() {
     return isStale;
+  }
+
+  /** The id of the cluster that the latest answer names; empty if it names none. */
+  String cluster() {
+    return cluster;
   }
 
   void connect(Address address, Supplier<SSLSocketFactory> tls, Executor resolver)
@@ -158,18 +164,22 @@ final class Connection {
   /** Returns the status. Read the body next. */
   int send(String request) throws IOException {
     out.write(request.getBytes(StandardCharsets.UTF_8));
-    String first = readHeadLine();
+    String first = readHeadLine().toLowerCase(Locale.ROOT);
     if (!first.matches("http/1\\.[01] \\d{3}.*")) {
       throw new IOException("it does not speak HTTP");
     }
     isChunked = isStale = false;
     isReusable = first.startsWith("http/1.1");
     bytesLeft = -1;
+    cluster = "";
     for (String line = readHeadLine(); !line.isEmpty(); line = readHeadLine()) {
-      String header = line.replace(" ", "");
+      String header = line.replace(" ", "").toLowerCase(Locale.ROOT);
       isChunked |= header.equals("transfer-encoding:chunked");
       isReusable &= !header.equals("connection:close");
       isStale |= header.startsWith("x-rollcall-stale:");
+      if (header.startsWith("x-rollcall-cluster:")) {
+        cluster = line.substring(line.indexOf(':') + 1).strip();
+      }
       if (header.startsWith("content-length:")) {
         bytesLeft = number(header.substring("content-length:".length()), 10);
       }
@@ -217,7 +227,7 @@ final class Connection {
     return readByte();
   }
 
-  /** In lower case, and without its end. */
+  /** Without its end. */
   private String readHeadLine() throws IOException {
     var line = new StringBuilder();
     for (int next = readByte(); next != '\n'; next = readByte()) {
@@ -225,7 +235,7 @@ final class Connection {
         throw new IOException("it does not speak HTTP");
       }
     }
-    return line.toString().strip().toLowerCase(Locale.ROOT);
+    return line.toString().strip();
   }
 
   private int readByte() throws IOException {

@@ -12,6 +12,8 @@ final class Failure extends Exception {
   static final String UNKNOWN_STREAM =
       "does not know this client's stream; it has restarted, or is behind a load balancer";
 
+  static final String OTHER_CLUSTER = "other-cluster";
+
   private static final long serialVersionUID = 1;
 
   final String agent;
@@ -22,7 +24,7 @@ final class Failure extends Exception {
   boolean isRefusal;
   /** It is useless to ask any agent. */
   boolean isFinal;
-  /** There was no connection, so the request has had no effect. */
+  /** The request has had no effect, as without a connection. */
   boolean isUnsent;
 
   Failure(String agent, Kind kind, String message) {
@@ -40,7 +42,7 @@ final class Failure extends Exception {
     }
     String message = "the agent at " + agent + " says: " + error.path("message").asText();
     Kind kind = status == 409 ? Kind.CONFLICT : Kind.INVALID;
-    if (status < 400 || status >= 500 || status == 408) {
+    if (status < 400 || status >= 500 || status == 408 || code.equals(OTHER_CLUSTER)) {
       kind = Kind.UNAVAILABLE;
     } else if (code.equals("unknown-stream")) {
       kind = Kind.UNAVAILABLE;
@@ -51,6 +53,7 @@ final class Failure extends Exception {
     }
     Failure failure = new Failure(agent, kind, message);
     failure.code = code;
+    failure.isUnsent = code.equals(OTHER_CLUSTER);
     return failure;
   }
 

@@ -153,6 +153,9 @@ final class Feed {
       startSending();
       for (long key = 0; ; ) {
         Event event = events.next();
+        if (events.isOutdated()) {
+          return null;
+        }
         if (event.name().equals("watch")) {
           tried.clear();
           key = onMark(next, event.data());

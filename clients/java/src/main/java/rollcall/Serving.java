@@ -106,6 +106,9 @@ public final class Serving implements AutoCloseable {
       return new Registration(connection, agent.new Stream(connection, request, "serving", false));
     } catch (Failure failure) {
       connection.abort("refused");
+      if (failure.code.equals(Failure.OTHER_CLUSTER)) {
+        session.agents.askOthers();
+      }
       throw failure;
     }
   }
@@ -137,7 +140,7 @@ public final class Serving implements AutoCloseable {
       }
     } catch (Failure failure) {
       pause = Moment.RETRY;
-      if (failure.code.equals("unknown-stream")) {
+      if (failure.code.equals("unknown-stream") || failure.code.equals(Failure.OTHER_CLUSTER)) {
         current.connection().abort("unknown");
       } else {
         warn(failure);

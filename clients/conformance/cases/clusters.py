@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""A list of agents that leads to two clusters, or to a cluster that is no longer the same."""
+from expectations import expect, until
+from misbehaviour import keep_in, lose_answer
+from registry import scripted
+from scripted_agents import Request, ScriptedAgents
+from stage import Stage
+
+from .steps import renewed
+
+
+@scripted()
+async def no_call_is_served_by_another_cluster(stage: Stage) -> None:
+    agents = await ScriptedAgents.start(stage, 3)
+    agents.clusters = {0: "Ours", 1: "Theirs", 2: "Ours"}
+    job = (await agents.driver()).job("lead", "scheduler")
+    hold = await agents.hold(job)
+    await job.started()
+
+    def has_strayed() -> bool:
+        return any(call.agent == 1 for call in hold.calls) or any(at == 1 for at, _ in agents.bells)
+
+    agents.down = {0, 2}  # a failure is no refusal, however long it lasts
+    await until(lambda: agents.refusals.count(1) >= 5 or has_strayed() or job.outcome,
+                "the client goes on trying all agents")
+    expect(not has_strayed(), "a request has gone to another cluster without the client's id")
+    expect(not job.outcome, f"the job has ended with {job.outcome} instead of trying again")
+    agents.down = set()
+    await renewed(hold)
+
+
+@scripted()
+async def a_late_answer_of_another_cluster_grants_nothing(stage: Stage) -> None:
+    """It is sent while the client has no id, as its first agent is one of 0.4.0."""
+    agents = await ScriptedAgents.start(stage)
+    agents.bell_status = 503
+    driver = await agents.driver()
+    early = driver.job("lock", "report")
+    early_hold = await agents.hold(early)
+    await early.started()
+    kept: list[Request] = []
+    agents.script(keep_in(kept), when=lambda call: call.hold.group == "backup", times=1)
+    late = driver.job("lock", "backup")
+    await until(lambda: kept, "the second lock joins")
+    agents.script(lose_answer, when=lambda call: call.hold.group == "backup")
+    agents.clusters = {0: "Ours"}
+    await renewed(early_hold)
+    kept[0].exchange.cluster = "Theirs"
+    kept[0].answer()
+    late_hold = await agents.hold(late)
+    await until(lambda: len(late_hold.calls) > 1, "the second lock calls again")
+    expect("ticket" not in late_hold.calls[1].fields, "it has taken another cluster's answer")
+
+
+@scripted()
+async def the_id_of_a_restored_cluster_replaces_the_former(stage: Stage) -> None:
+    agents = await ScriptedAgents.start(stage)
+    agents.clusters = {0: "Former"}
+    hold = await agents.hold((await agents.driver()).job("lead", "scheduler"))
+    await renewed(hold)
+    agents.clusters, agents.predecessors = {0: "Restored"}, {"Former"}
+    await renewed(hold)
+    shown = agents.requests[-1].exchange.headers.get("x-rollcall-cluster")
+    expect(shown == "Restored", f"the client sends the id {shown}")
+
+
+@scripted()
+async def once_all_refuse_the_client_begins_anew_at_its_first_agent(stage: Stage) -> None:
+    agents = await ScriptedAgents.start(stage, 3)
+    agents.clusters = dict.fromkeys(range(3), "Former")
+    hold = await agents.hold((await agents.driver()).job("lead", "scheduler"))
+    agents.down = {0, 1}
+    await until(lambda: hold.calls[-1].agent == 2, "the client moves on")
+    await renewed(hold)
+    agents.down = set()
+    before = len(hold.calls)
+    agents.clusters = {0: "Founded", 1: "Theirs", 2: "Theirs"}
+    await until(lambda: len(hold.calls) > before + 2, "an agent serves the client again")
+    expect({call.agent for call in hold.calls[before:]} == {0}, "it has not begun at the first")
