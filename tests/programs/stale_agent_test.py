@@ -41,6 +41,7 @@ class StaleAgent(unittest.TestCase):
         self.assertEqual([group.leader for group in watch.take(PATIENCE / 3)], ["new"])
 
     def test_a_lookup_says_that_its_agent_is_stale(self):
+        self.first.command("service", "register", "web", "--port", "80")
         self.assertIsNone(self.follow("/v1/services/web").getheader("X-Rollcall-Stale"))
 
         for one in self.others:

@@ -186,6 +186,8 @@ terminal::Outcome<void> AgentWatch::ask_leader() {
 
 terminal::Outcome<void> AgentWatch::ask_services() {
   const auto names = get(api::list_services);
+  // An agent that is cut off and knows no service still has members to show.
+  if (!names && names.error().agent_code == "no-quorum") return {};
   if (!names) return std::unexpected(names.error());
   std::vector<api::Instances> answers;
   for (const api::ServiceSummary& one : names->services) {

@@ -205,6 +205,10 @@ DnsZone::Labels DnsZone::without_cluster(Labels labels) const {
   return is_cluster && is_kind(before.back()) ? before : labels;
 }
 
+DnsZone::Found DnsZone::none(Found found) const {
+  return setup_.is_cut_off(catalog_.members()) ? Found::unsure : found;
+}
+
 DnsZone::Found DnsZone::answer_zone(const DnsQuery& query, DnsWriter& writer) {
   if (query.type == DnsType::soa || query.type == DnsType::any) {
     writer.soa(setup_.domain, static_cast<std::uint32_t>(catalog_.index()));
@@ -226,7 +230,9 @@ DnsZone::Found DnsZone::answer_service(const DnsQuery& query, Labels labels, Dns
   if (takes_underscore(last)) {
     if (labels.size() == 1) return Found::name;  // as in _web._tcp: there may be something below
     name = joined(labels.first(labels.size() - 1), ".");
-    if (!name.starts_with('_')) return has_services_below(name) ? Found::name : Found::no_name;
+    if (!name.starts_with('_')) {
+      return none(has_services_below(name) ? Found::name : Found::no_name);
+    }
     name.erase(0, 1);
     tag = equals_ignoring_case(last, "tcp") ? "" : last;
   } else {
@@ -240,7 +246,7 @@ DnsZone::Found DnsZone::answer_service(const DnsQuery& query, Labels labels, Dns
   }
   Endpoints& found = endpoints_of(name, tag);
   if (found.services.empty()) {
-    return has_services_below(joined(labels, ".")) ? Found::name : Found::no_name;
+    return none(has_services_below(joined(labels, ".")) ? Found::name : Found::no_name);
   }
   write(query, found, writer);
   return Found::name;
@@ -266,7 +272,9 @@ DnsZone::Found DnsZone::answer_node(const DnsQuery& query, Labels labels, DnsWri
   const std::string name = lower_case(joined(labels, "."));
   const Nodes& known = nodes();
   const auto at = known.by_name.find(name);
-  if (at == known.by_name.end()) return known.above.contains(name) ? Found::name : Found::no_name;
+  if (at == known.by_name.end()) {
+    return none(known.above.contains(name) ? Found::name : Found::no_name);
+  }
   if (at->second.empty()) return Found::unsure;
   const Member* const member = catalog_.members().find(at->second);
   if (member == nullptr) return Found::no_name;

@@ -50,6 +50,8 @@ class DnsZone {
     std::function<std::expected<std::string, ErrorCode>(const std::string& group)> leader = {};
     /// Whether it is known yet what members offer; until then every answer is that it failed.
     std::function<bool()> is_complete = [] { return true; };
+    /// Whether a service or member that is not known here may still exist.
+    std::function<bool(const MemberList&)> is_cut_off = [](const MemberList&) { return false; };
   };
   explicit DnsZone(Setup setup);
 
@@ -86,6 +88,8 @@ class DnsZone {
   };
 
   Found answer(const DnsQuery& query, DnsWriter& writer);
+  /// `found`, which says that nothing has this name, or unsure if this agent cannot know that.
+  [[nodiscard]] Found none(Found found) const;
   Found answer_zone(const DnsQuery& query, DnsWriter& writer);
   Found answer_service(const DnsQuery& query, Labels labels, DnsWriter& writer);
   Found answer_node(const DnsQuery& query, Labels labels, DnsWriter& writer);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/letters.hpp"
+#include "embedded/runtime/embedding/cut_off.hpp"
 #include "embedded/runtime/embedding/group_reader.hpp"
 
 namespace rollcall::discovery {
@@ -45,11 +46,17 @@ std::expected<std::string, ErrorCode> GroupLeaders::address(const std::string& g
   std::call_once(subscribed_, [this] {
     news_ = groups_.on_change([this](const auto& change) { on_change(change); });
   });
-  auto exact = address_of(group);
-  if (exact || exact.error() != ErrorCode::unknown_member) return exact;
-  const auto name = real_name(group);
-  if (!name) return std::unexpected(name.error());
-  return name->empty() || *name == group ? exact : address_of(*name);
+  auto found = address_of(group);
+  // A stale copy calls no group unknown, but may have this one in another case.
+  if (!found && (found.error() == ErrorCode::unknown_member || runtime::is_stale(groups_))) {
+    const auto name = real_name(group);
+    if (!name) return std::unexpected(name.error());
+    if (!name->empty() && *name != group) found = address_of(*name);
+  }
+  if (found && found->empty() && runtime::is_stale(groups_)) {
+    return std::unexpected(ErrorCode::no_quorum);
+  }
+  return found;
 }
 
 std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string& group) {

@@ -41,6 +41,7 @@ LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
       log_bridge_(context_, setup.has_log),
       arrival_(context_, {.remembers_peers = !setup.saved_peers.empty(),
                           .may_be_first = setup.may_be_first,
+                          .may_vote = setup.may_vote,
                           .seeds = setup.seeds}) {
   set_wall_clock(now, wall_time);
   if (!setup.is_boot_stored) context_.persister.put(gossip::PersistBoot{setup.boot});

@@ -52,6 +52,7 @@ struct Setup {
   bool is_boot_stored = true;
   /// Whether it may create a cluster if it finds none.
   bool may_be_first = false;
+  bool may_vote = true;
 };
 
 /// The member that this process is: gossip::Node with its extensions, and what it stores.

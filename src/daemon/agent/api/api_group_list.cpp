@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "daemon/agent/api/agreement_json.hpp"
 #include "daemon/agent/api/call.hpp"
+#include "daemon/agent/api/stale_answers.hpp"
 #include "embedded/runtime/embedding/group_listing.hpp"
 
 /// The list of groups, with its filters.
@@ -40,6 +41,7 @@ GroupQuery group_query_in(Call& call) {
 
 http::Response listing_answer(const runtime::GroupListing& listing,
                               const api::Freshness& freshness) {
+  if (auto refusal = refusal_of_none(listing.total, freshness)) return *std::move(refusal);
   api::Groups list{.count = listing.rows.size(),
                    .total = listing.total,
                    .unknown_leases = listing.unknown_leases,

@@ -12,6 +12,7 @@
 #include "daemon/agent/api/agreement_json.hpp"
 #include "daemon/agent/api/call.hpp"
 #include "daemon/agent/api/member_audit.hpp"
+#include "daemon/agent/api/stale_answers.hpp"
 #include "daemon/agent/api/watch_hub.hpp"
 #include "embedded/runtime/embedding/group_reader.hpp"
 #include "embedded/runtime/embedding/lease_service.hpp"
@@ -247,6 +248,7 @@ void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
 // --- The views of the cluster -------------------------------------------------------------------
 
 http::Response views_answer(const std::vector<View>& views, const api::Freshness& freshness) {
+  if (auto refusal = refusal_of_none(views.size(), freshness)) return *std::move(refusal);
   api::Views list{.count = views.size(), .freshness = freshness};
   for (const View& view : views) list.views.push_back(api::borrow(view));
   return json_answer(list);

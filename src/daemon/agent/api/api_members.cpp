@@ -11,6 +11,7 @@
 #include "client/api/types/members.hpp"
 #include "daemon/agent/api/call.hpp"
 #include "daemon/discovery/distance.hpp"
+#include "embedded/runtime/embedding/cut_off.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -84,7 +85,14 @@ class ListCache {
   std::shared_ptr<const std::string> text_;
 };
 
-http::Response unknown_member(const std::string& name) {
+http::Response unknown_member(const ApiContext& context, const std::string& name) {
+  const MemberList members = context.agent.members();
+  if (members.size() == 1 && !context.knows_services()) {
+    return failure_response({ErrorCode::not_ready, "this agent has not found its cluster yet"});
+  }
+  if (const auto error = runtime::cut_off_error(members, context.agent.groups())) {
+    return failure_response(*error);
+  }
   return http::error_response({.status = 404,
                                .code = "unknown-member",
                                .message = "no member named '" + name + "' is known",
@@ -108,12 +116,15 @@ http::Response not_measured(const Member& member) {
 }
 
 /// Between that member and ?to=, or this agent's.
-http::Response rtt_response(const MemberList& members, const std::string& from,
+http::Response rtt_response(const ApiContext& context, const std::string& from,
                             const http::Request& request) {
+  const MemberList members = context.agent.members();
   const std::string to(request.parameter("to").value_or(members.self().name));
   const Member* const one = members.find(from);
   const Member* const other = members.find(to);
-  if (one == nullptr || other == nullptr) return unknown_member(one == nullptr ? from : to);
+  if (one == nullptr || other == nullptr) {
+    return unknown_member(context, one == nullptr ? from : to);
+  }
   const auto distance = discovery::distance_between(members, *one, *other);
   if (!distance) return not_measured(one->coordinates || has_ended(*other) ? *other : *one);
   return json_answer(api::RoundTrip{
@@ -139,11 +150,12 @@ void list_suspects(const std::string& cluster, Call& call) {
 void get_member(Call& call) {
   const MemberList members = call.context.agent.members();
   const Member* const member = members.find(call.path.front());
-  call.respond(member != nullptr ? json_answer(*member) : unknown_member(call.path.front()));
+  call.respond(member != nullptr ? json_answer(*member)
+                                 : unknown_member(call.context, call.path.front()));
 }
 
 void get_round_trip(Call& call) {
-  call.respond(rtt_response(call.context.agent.members(), call.path.front(), call.request));
+  call.respond(rtt_response(call.context, call.path.front(), call.request));
 }
 
 void get_self(Call& call) {

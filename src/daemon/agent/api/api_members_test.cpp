@@ -67,6 +67,13 @@ TEST_F(ApiTest, ShowsANewListWhenThereIsOne) {
 TEST_F(ApiTest, ShowsOneMember) {
   EXPECT_EQ(get("/v1/members/<b>"_named)["state"], "suspect");
   EXPECT_EQ(get("/v1/self")["name"], "a"_host);
+}
+
+TEST_F(ApiTest, CallsAMemberUnknownUnlessItHasLostAllOthers) {
+  EXPECT_EQ(ask("GET", "/v1/members/nobody")->status, 503U);
+
+  agent_.list = make_list({make_member("a"_host, MemberState::alive)});
+
   const auto answer = ask("GET", "/v1/members/nobody");
   EXPECT_EQ(answer->status, 404U);
   EXPECT_THAT(answer->body, HasSubstr(R"("code":"unknown-member")"));

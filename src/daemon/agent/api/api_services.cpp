@@ -26,16 +26,31 @@ namespace {
 
 using Directory = std::shared_ptr<ServiceDirectory>;
 
+/// `list` has `count` items.
+template <class List>
+ServiceDirectory::Answered list_answer(const ServiceDirectory& directory, const List& list,
+                                       std::size_t count) {
+  if (auto doubt = count == 0 ? directory.doubt_about_none() : std::nullopt) {
+    return std::unexpected(*std::move(doubt));
+  }
+  return json_answer(list);
+}
+
 void get_services(const Directory& directory, Call& call) {
-  directory->answer(call.responder, [formats = call.all("format"),
-                                     token = call.token](const discovery::Catalog& catalog) {
-    if (formats.empty()) return json_answer(list_services(catalog, token->scope));
-    if (formats.front() == "prometheus") {
-      return json_answer(prometheus_targets(catalog, token->scope));
-    }
-    return http::error_response(
-        invalid_value("found '" + shown(formats.front()) + "'; allowed: prometheus", "format"));
-  });
+  directory->answer(call.responder,
+                    [directory, formats = call.all("format"), token = call.token](
+                        const discovery::Catalog& catalog) -> ServiceDirectory::Answered {
+                      if (formats.empty()) {
+                        const auto list = list_services(catalog, token->scope);
+                        return list_answer(*directory, list, list.count);
+                      }
+                      if (formats.front() == "prometheus") {
+                        const auto targets = prometheus_targets(catalog, token->scope);
+                        return list_answer(*directory, targets, targets.size());
+                      }
+                      return http::error_response(invalid_value(
+                          "found '" + shown(formats.front()) + "'; allowed: prometheus", "format"));
+                    });
 }
 
 ServiceFilter service_filter_in(Call& call) {
@@ -56,10 +71,14 @@ void get_service(const Directory& directory, const std::shared_ptr<StaleStreams>
                  Call& call) {
   const ServiceFilter filter = service_filter_in(call);
   if (call.is_refused) return;
-  directory->answer(call.responder,
-                    [name = call.path.front(), filter, stale](const discovery::Catalog& catalog) {
-                      return marked_if_stale(json_answer(look_up(catalog, name, filter)), *stale);
-                    });
+  directory->answer(call.responder, [directory, name = call.path.front(), filter,
+                                     stale](const discovery::Catalog& catalog) {
+    const api::Instances found = look_up(catalog, name, filter);
+    auto answer = list_answer(*directory, found, found.count);
+    // An empty list is beyond doubt by now, but clients would refuse it with that mark.
+    if (answer && found.count > 0) answer = marked_if_stale(*std::move(answer), *stale);
+    return answer;
+  });
 }
 
 void watch_service(const Directory& directory, Call& call) {

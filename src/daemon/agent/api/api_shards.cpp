@@ -6,6 +6,7 @@
 #include "daemon/agent/api/call.hpp"
 #include "daemon/agent/api/member_audit.hpp"
 #include "daemon/agent/api/shard_map_hub.hpp"
+#include "daemon/agent/api/stale_answers.hpp"
 #include "embedded/runtime/embedding/drain_service.hpp"
 #include "embedded/runtime/embedding/group_reader.hpp"
 #include "embedded/runtime/embedding/shard_service.hpp"
@@ -36,6 +37,7 @@ void list_shard_groups(Call& call) {
                              one.unowned, one.asked, one.stuck_for, one.moves, one.draining});
     }
     list.count = list.groups.size();
+    if (auto refusal = refusal_of_none(list.count, list.freshness)) return *std::move(refusal);
     return json_answer(list);
   };
   ShardService(*groups, timeout).summaries(call.then(show));

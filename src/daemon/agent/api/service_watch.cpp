@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "client/api/stream_events.hpp"
+#include "daemon/agent/api/api.hpp"
+#include "embedded/runtime/embedding/cut_off.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -31,8 +33,12 @@ class ServiceDirectory::Answer {
     if (!directory_.is_complete()) return false;
     const discovery::Catalog& catalog = directory_.now();
     const std::uint64_t index = catalog.index_of(name_);
-    if (std::exchange(seen_, index) == index) return true;
+    if (seen_ == index && !is_empty_) return true;
+    if (seen_ == index) return !directory_.doubt_about_none();
     const api::Instances found = look_up(catalog, name_, filter_);
+    if (found.instances.empty() && directory_.doubt_about_none()) return false;
+    seen_ = index;
+    is_empty_ = found.instances.empty();
     // What the filter keeps out is no change, nor is a round trip that took longer.
     std::vector<api::Instance> shown = found.instances;
     for (api::Instance& instance : shown) instance.rtt_ms.reset();
@@ -54,6 +60,7 @@ class ServiceDirectory::Answer {
   ServiceFilter filter_;
   std::uint64_t seen_ = 0;   // the service's last change
   std::uint64_t index_ = 0;  // the last one that changed the answer
+  bool is_empty_ = false;
   std::string instances_;
   std::string text_;
 };
@@ -86,11 +93,20 @@ class ServiceDirectory::Source final : public http::StreamSource {
   bool is_first_ = true;
 };
 
+std::optional<Error> ServiceDirectory::doubt_about_none() const {
+  return runtime::cut_off_error(catalog_.members(), agent_.groups());
+}
+
 void ServiceDirectory::answer(const http::Responder& responder, MakeResponse make) {
-  if (is_complete()) return responder.respond(make(now()));
   auto look =
       [this, make = std::move(make)](http::LateAnswer::Time time) -> std::optional<http::Response> {
-    if (is_complete()) return make(now());
+    if (is_complete()) {
+      Answered made = make(now());
+      if (made) return *std::move(made);
+      const bool may_wait =
+          time == http::LateAnswer::Time::left && made.error().code == ErrorCode::not_ready;
+      return may_wait ? std::nullopt : std::optional(failure_response(made.error()));
+    }
     if (time == http::LateAnswer::Time::left) return std::nullopt;
     return http::error_response(
         {.status = 503,
@@ -100,6 +116,9 @@ void ServiceDirectory::answer(const http::Responder& responder, MakeResponse mak
                     "a member's services (its log says whose); if it is meant to be alone, run "
                     "'rollcall join --cancel'"});
   };
+  if (auto at_once = look(http::LateAnswer::Time::left)) {
+    return responder.respond(*std::move(at_once));
+  }
   responder.wait({.answer = http::late_answer(std::move(look)),
                   .until = std::chrono::steady_clock::now() + patience});
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -31,12 +32,16 @@ class ServiceDirectory {
         is_complete_(std::move(is_complete)),
         catalog_(discovery::start_index()) {}
 
-  /// Answers with what `make` gives, once it is known what the others offer.
-  using MakeResponse = std::function<http::Response(const discovery::Catalog& catalog)>;
+  /// Answers with what `make` gives, once it is known what the others offer. If that is the error
+  /// not_ready, it asks again for a while.
+  using Answered = std::expected<http::Response, Error>;
+  using MakeResponse = std::function<Answered(const discovery::Catalog& catalog)>;
   void answer(const http::Responder& responder, MakeResponse make);
 
   /// Whether there is something to say.
   bool is_complete() { return is_complete_() && now().is_inside(); }
+  /// Why an answer that has found nothing in now() must not say so; empty if it may.
+  [[nodiscard]] std::optional<Error> doubt_about_none() const;
   /// As things are at this moment.
   const discovery::Catalog& now() {
     catalog_.update(agent_.members());

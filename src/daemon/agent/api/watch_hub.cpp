@@ -140,6 +140,9 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   void compare(std::uint64_t since, Consistency consistency) {
     const auto decide = [self = shared_from_this(), since, consistency](const auto& group) {
       if (group) return self->resume(since, group->view, consistency);
+      if (consistency == Consistency::local && self->stale_->error_after_catching_up()) {
+        return self->compare(since, Consistency::linearizable);
+      }
       // The group may be unknown only because this agent is behind.
       const bool may_exist = since > 0 && consistency == Consistency::local &&
                              group.error().code == ErrorCode::unknown_member;

@@ -175,6 +175,27 @@ Json read_service_checks(const Catalog& catalog, const Wanted& wanted) {
   return filtered(std::move(list), wanted);
 }
 
+/// Why this agent must not give this answer, if it is one that has nothing to offer.
+std::optional<Error> doubt_about(const Json& body, const ReadPath& read, const Wanted& wanted,
+                                 agent::ServiceDirectory& directory) {
+  const auto is_critical = [](const Instance& one) {
+    return one.service->health == Health::critical;
+  };
+  const bool is_none = body.empty() || (body.contains("Node") && body.at("Node").is_null());
+  // Clients drop critical instances, and to a cut-off agent those of other members look critical.
+  const bool is_down = read.index == nullptr &&
+                       std::ranges::all_of(directory.now().instances_of(wanted.name), is_critical);
+  return is_none || is_down ? directory.doubt_about_none() : std::nullopt;
+}
+
+/// Empty while a query that does not block should wait for an agent that has just started.
+std::optional<http::Response> refusal_of(const Error& doubt, std::uint64_t after,
+                                         http::LateAnswer::Time time) {
+  const bool may_wait = after == 0 && time == http::LateAnswer::Time::left;
+  if (may_wait && doubt.code == ErrorCode::not_ready) return std::nullopt;
+  return text_response(500, doubt.message);
+}
+
 /// The index that the client has seen, or 0, and how long it would wait.
 struct Wait {
   std::uint64_t after = 0;
@@ -275,7 +296,9 @@ void answer_read(const http::Request& request, ReadPath read, Wanted wanted,
     const std::uint64_t index =
         read.index == nullptr ? catalog.index_of(wanted.name) : (catalog.*read.index)();
     if (index <= after && time == Time::left) return std::nullopt;
-    return json_response(read.body(catalog, wanted), index);
+    const Json body = read.body(catalog, wanted);
+    const auto doubt = doubt_about(body, read, wanted, directory);
+    return doubt ? refusal_of(*doubt, after, time) : json_response(body, index);
   };
   if (auto now = blocks ? std::nullopt : look(Time::left)) {
     return responder.respond(*std::move(now));

@@ -8,6 +8,7 @@
 #include "daemon/agent/api/api_json.hpp"
 #include "daemon/agent/api/service_lookup.hpp"
 #include "daemon/agent/handlers/handler_hook.hpp"
+#include "embedded/runtime/embedding/cut_off.hpp"
 
 namespace rollcall::agent {
 
@@ -21,11 +22,16 @@ void ServiceHandler::call_if_changed(HandlerCaller& caller) {
     retry_at_ = Clock::time_point::max();
     last_instances_.clear();
   }
+  recheck_at_ = Clock::time_point::max();
   if (!host_.knows_services()) return;
   catalog_.update(host_.agent.members());
   const std::uint64_t index = catalog_.index_of(handler_.trigger.service);
   if (index == delivered_index_ || !catalog_.is_inside()) return;
   const auto found = look_up(catalog_, handler_.trigger.service, {});
+  if (found.instances.empty() && runtime::cut_off_error(catalog_.members(), host_.agent.groups())) {
+    recheck_at_ = Clock::now() + retry_min;
+    return;
+  }
   // A new note or distance is no reason for a call.
   auto instances = found.instances;
   for (auto& one : instances) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -25,7 +26,7 @@ class ServiceHandler {
 
   void call_if_changed(HandlerCaller& caller);
   /// When call_if_changed() is due even without a change.
-  [[nodiscard]] Clock::time_point retry_at() const { return retry_at_; }
+  [[nodiscard]] Clock::time_point retry_at() const { return std::min(retry_at_, recheck_at_); }
 
  private:
   Handler handler_;
@@ -36,6 +37,8 @@ class ServiceHandler {
   /// The instances of the last call, as JSON. Empty if the next call is due whatever they are.
   std::string last_instances_;
   Clock::time_point retry_at_ = Clock::time_point::max();
+  /// When to check again whether this agent may say that there are no instances.
+  Clock::time_point recheck_at_ = Clock::time_point::max();
   std::chrono::seconds backoff_ = retry_min;
 };
 

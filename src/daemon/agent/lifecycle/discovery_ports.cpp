@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/agent/auth/token_log.hpp"
+#include "embedded/runtime/embedding/cut_off.hpp"
 #include "system/http/guard.hpp"
 #include "system/io/process/clock.hpp"
 #include "system/io/process/random_seed.hpp"
@@ -59,6 +60,9 @@ void DiscoveryPorts::start_dns(const Host& host, const schema::Settings& setting
   setup.seed = random_seed();
   setup.members = [&agent] { return agent.members(); };
   setup.is_complete = host.knows_services;
+  setup.is_cut_off = [&agent](const MemberList& members) {
+    return runtime::cut_off_error(members, agent.groups()).has_value();
+  };
   if (Groups* const groups = agent.groups()) {
     leaders_ = std::make_unique<discovery::GroupLeaders>(*groups);
     setup.leader = [leaders = leaders_.get()](const std::string& group) {

@@ -72,6 +72,7 @@ void take_kept_settings(const runtime::Store& store, const std::string& director
 void describe_member(runtime::CheckedOptions& checked, member::Setup& setup) {
   setup.may_be_first =
       checked.options.agreement.is_introducer || checked.options.agreement.bootstrap_expect > 0;
+  setup.may_vote = checked.options.agreement.vote != VotePolicy::never;
   setup.has_log = checked.options.agreement.enabled;
   setup.services = std::move(checked.services);
   setup.keys.keys = checked.keys;

@@ -6,9 +6,9 @@
 #include "base/schema/errors.hpp"
 #include "client/lease/turns.hpp"
 #include "embedded/runtime/embedding/agent_impl.hpp"
+#include "embedded/runtime/embedding/cut_off.hpp"
 #include "embedded/runtime/embedding/shard_service.hpp"
 #include "embedded/runtime/node/instances.hpp"
-#include "protocol/member/log/stale_guard.hpp"
 #include "protocol/member/readiness.hpp"
 #include "rollcall/agent.hpp"
 #include "system/io/process/background.hpp"
@@ -38,13 +38,28 @@ std::string why_agent_is_not_ready(const Agent& agent) {
   return why.empty() ? member::why_services_wait(knows_services, true) : why;
 }
 
-void report_instances(runtime::NoticeBoard& board, const std::string& service,
+/// `groups` is null if agreement is off.
+std::expected<ServiceInstances, Error> known_instances(runtime::NoticeBoard& board,
+                                                       const Groups* groups,
+                                                       const std::string& service) {
+  if (!board.knows_services()) {
+    return std::unexpected(Error{ErrorCode::not_ready, member::why_services_wait(false, true)});
+  }
+  const MemberList members = board.members();
+  ServiceInstances found = runtime::usable_instances(members, service);
+  if (auto error = found.empty() ? runtime::cut_off_error(members, groups) : std::nullopt) {
+    return std::unexpected(*std::move(error));
+  }
+  return found;
+}
+
+void report_instances(runtime::NoticeBoard& board, const Groups* groups, const std::string& service,
                       const OnInstances& callback, const std::stop_token& stop) {
   io::Wakeup news;
   const Subscription waker = board.events().on_append([&news] { news.notify(); });
-  const auto read = [&]() -> std::optional<ServiceInstances> {
-    if (!board.knows_services()) return std::nullopt;
-    return runtime::usable_instances(board.members(), service);
+  const auto read = [&] {
+    auto found = known_instances(board, groups, service);
+    return found ? std::optional(*std::move(found)) : std::nullopt;
   };
   io::StateReader<ServiceInstances> reader(read, [&](const auto& latest) { callback(latest); });
   for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
@@ -126,8 +141,7 @@ auto group_watch(std::shared_ptr<runtime::AgreementLoop> loop, const std::string
       news.notify();
     });
     for (bool was_stale = false; !stop.stop_requested(); news.wait(stop, watch_interval)) {
-      const auto age = groups.status().stale_for;
-      const bool is_stale = age && member::is_too_stale_to_stream(age);
+      const bool is_stale = runtime::is_stale(groups);
       if (std::exchange(was_stale, is_stale) != is_stale) {
         reader.repeat();
         reader.on_change();
@@ -166,20 +180,25 @@ std::expected<void, Error> Agent::wait_until_ready(std::chrono::nanoseconds time
 std::expected<ServiceInstances, Error> Agent::lookup(const std::string& service) const {
   constexpr std::chrono::seconds patience{3};
   if (auto error = service_name_error(service)) return std::unexpected(*std::move(error));
-  io::poll_until(impl_->closing(), patience,
-                 [this] { return impl_->is_closed() || knows_services() || !impl_->may_wait(); });
+  std::expected<ServiceInstances, Error> found;
+  io::poll_until(impl_->closing(), patience, [&] {
+    if (impl_->is_closed()) return true;
+    found = known_instances(*impl_->board(), groups(), service);
+    return found || found.error().code != ErrorCode::not_ready || !impl_->may_wait();
+  });
   if (impl_->is_closed()) return std::unexpected(closed_error());
-  if (knows_services()) return runtime::usable_instances(members(), service);
-  return std::unexpected(Error{ErrorCode::not_ready, member::why_services_wait(false, true)});
+  return found;
 }
 
 std::expected<Subscription, Error> Agent::watch(const std::string& service, OnInstances callback) {
   if (impl_->is_closed()) return std::unexpected(closed_error());
   if (auto error = service_name_error(service)) return std::unexpected(*std::move(error));
-  return io::in_background(impl_->closing(), [board = impl_->board(), service,
-                                              callback = std::move(callback)](const auto& stop) {
-    report_instances(*board, service, callback, stop);
-  });
+  return io::in_background(
+      impl_->closing(), [board = impl_->board(), loop = impl_->agreement(), service,
+                         callback = std::move(callback)](const auto& stop) {
+        const runtime::GroupsImpl groups(loop, [] { return true; });
+        report_instances(*board, loop ? &groups : nullptr, service, callback, stop);
+      });
 }
 
 std::expected<Subscription, Error> Agent::watch_events(std::optional<std::uint64_t> since,

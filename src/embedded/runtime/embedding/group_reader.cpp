@@ -84,9 +84,9 @@ void GroupReader::summary(const std::string& group,
                           const Groups::Callback<GroupSummary>& done) const {
   const auto loop = loop_behind(groups_);
   if (!loop) return groups_.get(group, consistency_, timeout_, converted(done, summarise_group));
-  const auto look = [group](AgreementLoop& here, const auto& answer) {
+  const auto look = [group, consistency = consistency_](AgreementLoop& here, const auto& answer) {
     const registry::Group* const found = here.registry().find(group);
-    if (found == nullptr) return answer(std::unexpected(missing_group(here, group)));
+    if (found == nullptr) return answer(std::unexpected(missing_group(here, group, consistency)));
     answer(summary_of(*found));
   };
   run_read(loop, {consistency_, timeout_, subject_of(group)}, done, look);

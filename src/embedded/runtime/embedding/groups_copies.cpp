@@ -9,6 +9,7 @@
 #include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
+#include "protocol/member/log/stale_guard.hpp"
 #include "protocol/registry/marks.hpp"
 
 namespace rollcall::runtime {
@@ -78,6 +79,13 @@ std::vector<registry::Member> first_members(const registry::Group& group, std::s
     members.push_back(member);
   }
   return members;
+}
+
+/// An empty group would say that nobody holds the lock. A stored read only shows the copy.
+std::optional<Error> doubt_about_members(const AgreementLoop& loop, const registry::Group& group,
+                                         Consistency consistency) {
+  if (!group.is_empty() || consistency == Consistency::stored) return std::nullopt;
+  return doubt_about_none(loop, consistency);
 }
 
 void start_copy(AgreementLoop& loop, const registry::Group& group, Consistency consistency,
@@ -249,8 +257,16 @@ std::optional<Duration> age_of_read(const AgreementLoop& loop, Consistency consi
   return consistency == Consistency::linearizable ? Duration::zero() : loop.stale_for();
 }
 
-Error missing_group(const AgreementLoop& loop, const std::string& group) {
-  if (loop.read_gate().is_open()) return unknown_group(group);
+std::optional<Error> doubt_about_none(const AgreementLoop& loop, Consistency consistency) {
+  const auto age = age_of_read(loop, consistency);
+  if (!age || !member::is_too_stale_to_stream(age)) return std::nullopt;
+  return member::stale_error(to_text(loop.trouble()));
+}
+
+Error missing_group(const AgreementLoop& loop, const std::string& group, Consistency consistency) {
+  if (loop.read_gate().is_open()) {
+    return doubt_about_none(loop, consistency).value_or(unknown_group(group));
+  }
   Error error = closed_gate_error(loop);
   error.message.insert(0, "the stored copy lacks this group, which may exist: ");
   return error;
@@ -259,14 +275,20 @@ Error missing_group(const AgreementLoop& loop, const std::string& group) {
 void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,
                 Groups::Callback<Group> done) {
   const registry::Group* const found = loop.registry().find(group);
-  if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
+  if (found == nullptr) return done(std::unexpected(missing_group(loop, group, consistency)));
+  if (auto doubt = doubt_about_members(loop, *found, consistency)) {
+    return done(std::unexpected(*std::move(doubt)));
+  }
   start_copy(loop, *found, consistency, first_members(*found, SIZE_MAX), std::move(done));
 }
 
 void share_copy(AgreementLoop& loop, const std::string& group, Consistency consistency,
                 const Groups::Callback<SharedGroup::Ptr>& done, std::size_t members_max) {
   const registry::Group* const found = loop.registry().find(group);
-  if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
+  if (found == nullptr) return done(std::unexpected(missing_group(loop, group, consistency)));
+  if (auto doubt = doubt_about_members(loop, *found, consistency)) {
+    return done(std::unexpected(*std::move(doubt)));
+  }
   const std::size_t size = found->size();
   if (!loop.copy_budget().allows(std::min(size, members_max) * CopyBudget::bytes_of_item(0))) {
     return done(refuse_copy(loop));

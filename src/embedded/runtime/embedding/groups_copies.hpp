@@ -42,8 +42,10 @@ void run_slices(AgreementLoop& loop, const std::shared_ptr<Copy>& copy) {
 GroupSummary summary_of(const registry::Group& group);
 /// For Group::stale_for.
 std::optional<Duration> age_of_read(const AgreementLoop& loop, Consistency consistency);
-/// A group that a stored copy lacks may only not have come yet.
-Error missing_group(const AgreementLoop& loop, const std::string& group);
+/// Why a read that has found nothing must not say so; empty if it may.
+std::optional<Error> doubt_about_none(const AgreementLoop& loop, Consistency consistency);
+/// A group that a stored or stale copy lacks may only not have come yet.
+Error missing_group(const AgreementLoop& loop, const std::string& group, Consistency consistency);
 
 /// The group as it is at the call.
 void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,

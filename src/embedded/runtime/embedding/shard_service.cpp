@@ -157,9 +157,14 @@ void ShardService::map(const std::string& group, Consistency consistency, IfNone
   if (!shared) return;
   const auto copy = [group, consistency, if_none](AgreementLoop& loop, const auto& answer) {
     const registry::Group* const found = loop.registry().find(group);
-    if (if_none == IfNone::refuse && (found == nullptr || found->terms().shards == 0)) {
-      return answer(
-          std::unexpected(found == nullptr ? missing_group(loop, group) : no_shards_error(group)));
+    const bool is_none = found == nullptr || found->terms().shards == 0;
+    if (auto doubt =
+            is_none || found->is_empty() ? doubt_about_none(loop, consistency) : std::nullopt) {
+      return answer(std::unexpected(*std::move(doubt)));
+    }
+    if (is_none && if_none == IfNone::refuse) {
+      return answer(std::unexpected(found == nullptr ? missing_group(loop, group, consistency)
+                                                     : no_shards_error(group)));
     }
     ShardMap result{.group = group,
                     .view = found == nullptr ? 0 : found->number(),

@@ -80,6 +80,8 @@ bool Arrival::is_meant_to_be_alone() const {
   if (has_given_up_ || context_.node().phase() == Phase::joined) return true;
   const gossip::JoinTrouble& trouble = context_.node().join_trouble();
   if (origin_.remembers_peers || trouble.were_most_silent) return false;
+  // It cannot found a cluster, so a seed that leads only to itself is incomplete.
+  if (!origin_.may_vote && !origin_.seeds.empty()) return false;
   const auto is_on_lan = [](const JoinAttempt& one) { return one.stage == JoinStage::lan; };
   return origin_.may_be_first || trouble.is_own_seed ||
          std::ranges::all_of(trouble.attempts, is_on_lan);

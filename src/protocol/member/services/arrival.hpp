@@ -23,6 +23,7 @@ class Arrival final : public Extension {
     bool remembers_peers = false;
     /// Whether it has been told that it may be the first of its cluster.
     bool may_be_first = false;
+    bool may_vote = true;
     std::vector<HostPort> seeds = {};
   };
 
