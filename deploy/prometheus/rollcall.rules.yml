@@ -30,6 +30,13 @@ groups:
         annotations:
           summary: "No majority of the voters is there: groups and leaders stall"
           runbook_url: docs/metrics.md#rollcallcannotdecide
+      - alert: RollcallOtherCluster
+        expr: max by (job, id, copy) (rollcall_other_cluster) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Agents meet another cluster with the same name: {{ $labels.id }}"
+          runbook_url: docs/metrics.md#rollcallothercluster
       # The counters also show what happened between two scrapes. One agent's short outage is no alert unless a lease was lost.
       - alert: RollcallOutage
         expr: >-

@@ -67,6 +67,19 @@ tests:
             exp_annotations:
               summary: "No majority of the voters is there: groups and leaders stall"
               runbook_url: docs/metrics.md#rollcallcannotdecide
+  - name: a restored copy runs beside the cluster
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_other_cluster{job="rollcall",instance="a",id="2e",member="db1",copy="true"}', values: "1x20"}
+    alert_rule_test:
+      - {eval_time: 30s, alertname: RollcallOtherCluster}
+      - eval_time: 2m
+        alertname: RollcallOtherCluster
+        exp_alerts:
+          - exp_labels: {job: rollcall, id: 2e, copy: "true", severity: critical}
+            exp_annotations:
+              summary: "Agents meet another cluster with the same name: 2e"
+              runbook_url: docs/metrics.md#rollcallothercluster
   - name: a member leaves on purpose, and its agent runs on
     interval: 15s
     input_series:

@@ -75,6 +75,18 @@ struct MessageTraffic {
   std::uint64_t bytes_received = 0;
 };
 
+/// Another cluster with the same name, which this member has met in the last minute. The two stay
+/// apart.
+struct OtherCluster {
+  /// As Status::cluster_id; empty if only members of release 0.4 without a vote were heard.
+  std::string id = {};
+  /// Its member that was heard last.
+  std::string member = {};
+  std::string address = {};
+  /// One of the two was restored or recovered from the other.
+  bool is_copy = false;
+};
+
 /// The state of this member itself.
 struct Status {
   std::string cluster = {};
@@ -159,6 +171,12 @@ struct Status {
   std::chrono::nanoseconds probe_interval{0};
   /// False after the start, until each check of its own services has a result.
   bool has_checked_services = true;
+  /// 32 hexadecimal digits, drawn when the cluster was founded, restored or recovered. Empty until
+  /// this member belongs to a cluster with a log.
+  std::string cluster_id = {};
+  std::vector<OtherCluster> other_clusters = {};
+  /// This member is new and its seeds belong to different clusters, so it joins none.
+  bool seeds_disagree = false;
 };
 
 /// Consecutive events. `gap` is true if some events before them are no longer kept, as after a

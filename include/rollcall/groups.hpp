@@ -96,7 +96,7 @@ struct View {
   /// In the order of joining; in `cluster`, a leader that was chosen has swapped places.
   std::vector<std::string> members = {};
   /// "joined", "rejoined", "updated", "left", "expired", "check-failed", "failed", "removed", or
-  /// "renumbered": two logs met, or an operator recovered this one; no member joined or left.
+  /// "renumbered": an operator recovered or restored the cluster; no member joined or left.
   std::string cause = {};
   /// Term and index of the log entry that created it.
   std::uint64_t term = 0;

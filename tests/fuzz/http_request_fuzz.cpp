@@ -47,6 +47,7 @@ class Host final : public ConnectionHost {
 
   void on_arrival(Connection& connection, const Request&) override { connection.proceed(); }
   void on_ready(Connection&) override {}
+  [[nodiscard]] std::string_view cluster() const override { return {}; }
   void on_request(Connection& connection, const Request& request) override {
     check(request);
     ROLLCALL_CHECK(connection.id() == ConnectionId{1} && connection_ != nullptr);

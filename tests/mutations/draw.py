@@ -24,7 +24,7 @@ AREAS = {
         "daemon/agent/auth/token_*.cpp", "daemon/agent/auth/name_scope.cpp",
         "daemon/agent/auth/service_access.cpp", "daemon/agent/api/route_scope.cpp",
         "client/tokens.cpp", "protocol/seal/token.cpp", "protocol/registry/group.cpp",
-        "protocol/consensus/coordinator/renumbering.cpp"],
+        "protocol/consensus/replica/cluster_change.cpp"],
     "storage": ["embedded/runtime/storage/*.cpp"],
 }
 SWAPS = {"<": "<=", "<=": "<", ">": ">=", ">=": ">", "==": "!=", "!=": "==", "&&": "||",

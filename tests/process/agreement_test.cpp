@@ -259,7 +259,8 @@ TEST_P(EitherEngineTest, RefusesBadRequestsBeforeTheLog) {
   EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups/g?consistency=linearizable").status, 404U);
   const Answer good = join(*agents[1], "g", client_a);
   EXPECT_TRUE(is_done(good));
-  EXPECT_EQ(good.body["view"], 1);
+  // A log in etcd starts its views from the clock.
+  EXPECT_EQ(good.body["view"].get<std::uint64_t>() % (1U << 20U), 1U);
 }
 
 TEST_F(AgreementTest, AnIntroducerThatLostItsLogWaitsForTheOthersAndBeginsNoSecondOne) {

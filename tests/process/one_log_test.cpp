@@ -238,7 +238,7 @@ TEST_F(OneLogTest, AnOperatorHandsLeadershipToAServerButNotToAWorker) {
   }
 }
 
-TEST_F(OneLogTest, ClustersWithTheSameNameStayApartAlsoAfterARestartUntilTheyAreJoined) {
+TEST_F(OneLogTest, ClustersWithTheSameNameStayApartAfterARestartAndAJoin) {
   AgentProcess& first = start({.name = host_name(1)});
   AgentProcess& second = start({.name = host_name(2)});
   for (const AgentProcess* one : {&first, &second}) {
@@ -254,8 +254,12 @@ TEST_F(OneLogTest, ClustersWithTheSameNameStayApartAlsoAfterARestartUntilTheyAre
 
   ASSERT_TRUE(eventually([&] { return Json(second.events()).dump().contains("stay apart"); }));
   EXPECT_EQ(first.get("/v1/members")["count"], 1);
-  EXPECT_EQ(rollcall({"join", first.bind(), "--http", second.http()}).status, 0);
-  EXPECT_TRUE(eventually([&] { return are_whole({&first, &second}, 1); }));
+  const RunResult joined = rollcall({"join", first.bind(), "--http", second.http()});
+  const std::string first_id = first.get("/v1/status")["cluster_id"];
+  EXPECT_EQ(joined.status, 1);
+  EXPECT_THAT(joined.err + joined.out, testing::HasSubstr(first_id));
+  EXPECT_EQ(first_id, agreement(first).value("log", ""));
+  EXPECT_NE(second.get("/v1/status").value("cluster_id", first_id), first_id);
 }
 
 TEST_F(OneLogTest, LeaveFailsIfTheVotersThatStayAreNoMajority) {

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 
 #include <gmock/gmock.h>
 
+#include "embedded/runtime/storage/backup.hpp"
 #include "process/machines.hpp"
 
 /// When disks are lost, and when two clusters meet: every command of docs/operations.md.
@@ -66,8 +68,12 @@ TEST_F(RescueTest, OneSurvivorOfThreeGoesOnWithAllThatWasAnswered) {
   EXPECT_GT(view_of(survivor, "kept"), before + (1U << 20U)) << "no token is given twice";
   EXPECT_NE(agreement(survivor)["log"], old_log);
   EXPECT_TRUE(eventually([&] { return survivor.status_of("/readyz?for=membership") == 200; }));
-  // Nobody is named to the first one, and its disk is empty: the others look for it.
-  for (AgentProcess* lost : {machines[0], machines[2]}) lost->start();
+  // The first is an introducer without seeds, which founds a log at once. The survivor looks for
+  // it.
+  machines[0]->start();
+  ASSERT_TRUE(
+      eventually([&] { return agreement(*machines[0])["log"] == agreement(survivor)["log"]; }));
+  machines[2]->start();
   EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
 }
 
@@ -87,8 +93,8 @@ TEST_F(RescueTest, TwoVotersWithNewDisksAreCalledMissing) {
               testing::ContainsRegex(host_name(2) + " +alive +cannot vote +lost"));
 }
 
-/// The others were only out of reach: the operator's word counts, and nothing of theirs is lost.
-TEST_F(RescueTest, WhoWasTakenForLostFollowsTheRecoveredLog) {
+/// The others were only out of reach: both go on, and nothing of theirs is lost.
+TEST_F(RescueTest, VotersThatWereTakenForLostStayApartAndNameTheRecoveredCopy) {
   const Agents machines = start_voters(3);
   ASSERT_TRUE(is_done(join(*machines[0], "kept", client_a)));
   stop(machines);
@@ -98,12 +104,14 @@ TEST_F(RescueTest, WhoWasTakenForLostFollowsTheRecoveredLog) {
   ASSERT_TRUE(eventually([&] { return is_done(join(*machines[0], "kept", client_b)); }));
 
   survivor.start();
-  ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
-  EXPECT_EQ(ids(group(*machines[0], "kept")), std::vector<std::string>{client_a});
-  const Json given_up = agreement(*machines[0])["given_up"];
-  ASSERT_EQ(given_up.size(), 1U);
-  const RunResult shown = rollcall({"backup", "--show", given_up[0]["file"].get<std::string>()});
-  EXPECT_THAT(shown.out, HasSubstr(client_a + ", " + client_b)) << shown.err;
+  ASSERT_TRUE(eventually([&] { return is_done(join(survivor, "kept", client_c)); }));
+  const std::string copy = survivor.get("/v1/status")["cluster_id"];
+  ASSERT_TRUE(eventually([&] { return machines[0]->log().contains(copy); })) << machines[0]->log();
+  EXPECT_EQ(ids(group(*machines[0], "kept", "linearizable")), (std::vector{client_a, client_b}));
+  EXPECT_EQ(ids(group(survivor, "kept")), (std::vector{client_a, client_c}));
+  const RunResult doctor = rollcall({"doctor", "--http", machines[0]->http()});
+  EXPECT_EQ(doctor.status, 1);
+  EXPECT_THAT(doctor.out, HasSubstr(copy));
 }
 
 TEST_F(RescueTest, RestoreDoesNotTakeMembersThatDropItForStopped) {
@@ -141,7 +149,8 @@ TEST_F(RescueTest, AMemberThatNeverVotesSavesItsCopyAfterAllVotersAreLost) {
       rescue({"restore", path("rescue"), "--data-dir", server.data_directory().string()}).status,
       0);
   server.start();
-  ASSERT_TRUE(eventually([&] { return is_done(join(server, "kept", client_b)); }));
+  worker.start();
+  ASSERT_TRUE(eventually([&] { return is_done(join(worker, "kept", client_b)); }));
   EXPECT_EQ(ids(group(server, "kept")), (std::vector<std::string>{client_a, client_b}));
 }
 
@@ -163,6 +172,24 @@ TEST_F(RescueTest, TokensAfterARestoreAreAboveAFloorThatTheClockHasNotReached) {
   ASSERT_TRUE(eventually([&] { return is_done(join(server, "new", client_b)); }));
   EXPECT_GT(view_of(server, "new"), floor);
   EXPECT_GT(view_of(server, "kept"), floor);
+}
+
+TEST_F(RescueTest, AClockBeforeTheBackupIsRefused) {
+  const registry::Registry nothing(runtime::agreed_cluster_id("default"));
+  const auto tomorrow = std::chrono::system_clock::now().time_since_epoch() + std::chrono::days(1);
+  const runtime::BackupHead head{.cluster = "default",
+                                 .log = {.high = 1, .low = 1},
+                                 .taken = std::chrono::floor<std::chrono::seconds>(tomorrow)};
+  std::ofstream(path("night")) << as_text(runtime::encode_backup(head, nothing));
+
+  const RunResult refused = rescue({"restore", path("night"), "--data-dir", path("new")});
+
+  EXPECT_EQ(refused.status, 1);
+  EXPECT_THAT(refused.err, HasSubstr("--token-floor"));
+  EXPECT_FALSE(std::filesystem::exists(path("new")));
+  EXPECT_EQ(
+      rescue({"restore", path("night"), "--data-dir", path("new"), "--token-floor", "7"}).status,
+      0);
 }
 
 TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
@@ -195,13 +222,11 @@ TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
   EXPECT_GT(view_of(next, "kept"), before + (1U << 20U));
 }
 
-TEST_F(RescueTest, TwoClustersThatMeetAgreeOnOneLog) {
+TEST_F(RescueTest, AnIntroducerThatNoClientHasUsedJoinsACluster) {
   const Agents old = start_voters(3);
-  for (int i = 0; i < 40; ++i) {
-    ASSERT_TRUE(is_done(join(*old[0], "kept", "old" + std::to_string(i))));
-  }
+  ASSERT_TRUE(is_done(join(*old[0], "kept", client_a)));
   AgentProcess& young = start({.name = "young"});
-  ASSERT_TRUE(eventually([&] { return is_done(join(young, "kept", "lost")); }));
+  ASSERT_TRUE(eventually([&] { return agree({&young}, 1); }));
   const Json young_log = agreement(young)["log"];
 
   ASSERT_EQ(rollcall({"join", old[0]->bind(), "--http", young.http()}).status, 0);
@@ -211,12 +236,7 @@ TEST_F(RescueTest, TwoClustersThatMeetAgreeOnOneLog) {
   const Json given_up = agreement(young)["given_up"];
   ASSERT_EQ(given_up.size(), 1U) << given_up;
   EXPECT_EQ(given_up[0]["log"], young_log);
-  EXPECT_EQ(group(young, "kept")["members"].size(), 40U);
-  const std::string file = given_up[0]["file"];
-  EXPECT_THAT(rollcall({"backup", "--show", file}).out, HasSubstr("lost"));
-  EXPECT_TRUE(std::filesystem::exists(young.data_directory() /
-                                      ("raft.db.given-up-" + young_log.get<std::string>())));
-  EXPECT_GE(view_of(young, "kept"), 1U << 20U) << "the other log's numbers are not given again";
+  EXPECT_EQ(ids(group(young, "kept")), std::vector{client_a});
 }
 
 TEST_F(RescueTest, SaysWhatIsWrongWithWhatItIsGiven) {

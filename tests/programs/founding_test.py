@@ -12,9 +12,9 @@ from rig import PATIENCE, PROGRAM, ROOT, Rig, eventually, new_host
 
 WITHOUT_DISKS = """
 import rollcall
-first, second = (rollcall.Agent(name=name, bind="127.0.0.1:0", begin_after=0) for name in "ab")
+first, second = (rollcall.Agent(name=name, bind="127.0.0.1:0", begin_after=0,
+                                is_introducer=name == "a") for name in "ab")
 second.join([first.address])
-first.bootstrap(60)
 with first.lead("scheduler"), second.lead("scheduler"):
     pass
 """
@@ -27,7 +27,8 @@ class Founding(unittest.TestCase):
     def agent(self, *flags):
         host = new_host()
         self.rig.run(PROGRAM, "agent", "--name", f"db-{host}", "--bind", f"{host}:19420",
-                     "--http", f"{host}:19480", *flags).says("19480")
+                     "--http", f"{host}:19480", "--data-dir", self.rig.directory / host,
+                     *flags).says("19480")
         return f"{host}:19480"
 
     def test_the_command_founds_once(self):
@@ -62,7 +63,8 @@ class Founding(unittest.TestCase):
         host = new_host()
         client = self.enterContext(rollcall.Client(f"{host}:19480", timeout=PATIENCE))
         self.rig.run(PROGRAM, "agent", "--name", "db1", "--bind", f"{host}:19420",
-                     "--http", f"{host}:19480", "--begin-after", "0s")
+                     "--http", f"{host}:19480", "--begin-after", "0s",
+                     "--data-dir", self.rig.directory / host)
         client.bootstrap()
         self.assertRaises(rollcall.NotAllowed, client.bootstrap)
 

@@ -150,10 +150,11 @@ class ReleasedData:
     def test_the_backup_is_restored_whole(self):
         (self.files / "n1").rename(self.files / "n1.old")
 
-        self.assert_whole_after("restore", self.files / "backup")
+        # The floor makes the test independent of this machine's date.
+        self.assert_whole_after("restore", self.files / "backup", "--token-floor", "1")
 
     def test_one_data_directory_is_recovered_whole(self):
-        self.assert_whole_after("recover")
+        self.assert_whole_after("recover", "--token-floor", "1")
 
     def test_the_log_in_etcd_opens_whole(self):
         etcd = Server(19379)

@@ -77,11 +77,11 @@ class Machine:
         self.socket = rig.directory / f"{self.host}.sock"
         with (self.directory / "tokens").open("a") as tokens:
             print(rig.token_line, file=tokens)
-        self.start()
+        self.start(*([] if first or rig.is_lasting else ["--is-introducer"]))
 
-    def start(self) -> None:
+    def start(self, *flags: str) -> None:
         self.agent = self.rig.run(PROGRAM, "agent", "--config", self.directory / "rollcall.yaml",
-                                  "--http-socket", self.socket)
+                                  "--http-socket", self.socket, *flags)
 
     def stop(self, how: int = signal.SIGTERM) -> None:
         self.agent.send_signal(how)
@@ -115,8 +115,10 @@ class Machine:
 
 
 class Rig(contextlib.ExitStack):
-    def __init__(self) -> None:
+    def __init__(self, *, is_lasting: bool = False) -> None:
+        """Views and fencing tokens start at 1, or from the clock if the cluster is lasting."""
         super().__init__()
+        self.is_lasting = is_lasting
         self.directory = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.token, self.token_line = subprocess.check_output(
             [PROGRAM, "token", "create", "write"], text=True).splitlines()

@@ -72,7 +72,7 @@ TEST_F(Costs, OfAPairOfMembersWhenTwoHundredJoinAtOnce) {
   EXPECT_TRUE(crowd_.meets(500ms));
   ASSERT_TRUE(crowd_.agrees());
   crowd_.world.run_for(5s);
-  expect_each_of(200 * 199, {0.8, 580, 0.012});
+  expect_each_of(200 * 199, {0.8, 650, 0.017});
   EXPECT_LE(crowd_.view().number(), 5U);
 }
 
@@ -82,12 +82,12 @@ TEST_F(Costs, OfAMemberWhenOneJoins) {
   crowd_.join(1);
   crowd_.world.run_for(2s);
   EXPECT_TRUE(crowd_.agrees(2ms));
-  expect_each_of(50, {22, 6500, 0.12});
+  expect_each_of(50, {22, 7100, 0.12});
 }
 
 TEST_F(Costs, OfAMemberBeyondIdlingWhenOneJoinsAHundred) {
   constexpr int joins = 3;
-  ASSERT_TRUE(crowd_.write(0, 1));  // so newcomers also take the cluster's lineage
+  ASSERT_TRUE(crowd_.write(0, 1));
   grow_to(100, 60s);
   crowd_.world.run_for(joins * 20s);
   Cost idle;

@@ -57,14 +57,24 @@ TEST_P(ForkedLog, HaltsAllMembersUntilOneHistoryIsGivenUp) {
     EXPECT_FALSE(writes(member));
   }
 
-  world_.crash(GetParam());
-  world_.restart(GetParam(), Directory::log_lost);
-  for (std::size_t member = 0; member < size; ++member) {
-    if (world_.log(member) == nullptr || !world_.log(member)->replica().has_seen_fork()) continue;
-    world_.crash(member);
-    world_.restart(member);
+  // Any three of them remember.
+  for (std::size_t absent = 0; absent < size; ++absent) {
+    for (std::size_t member = 0; member < size; ++member) world_.crash(member);
+    for (std::size_t member = 0; member < size; ++member) {
+      if (member != absent) world_.start(member);
+    }
+    world_.run_for(5s);
+    EXPECT_FALSE(writes((absent + 1) % size)) << absent;
   }
+  for (std::size_t member = 0; member < size; ++member) world_.restart(member);
   world_.run_for(10s);
+  for (std::size_t member = 0; member < size; ++member) EXPECT_FALSE(writes(member)) << member;
+
+  // The manual's repair.
+  for (std::size_t member = 0; member < size; ++member) world_.crash(member);
+  world_.recover(1, *world_.disk(1));
+  for (const std::size_t member : {0U, 2U, 3U}) world_.restart(member, Directory::log_lost);
+  world_.run_for(20s);
 
   for (std::size_t member = 0; member < size; ++member) EXPECT_TRUE(writes(member)) << member;
 }

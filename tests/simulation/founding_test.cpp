@@ -130,22 +130,48 @@ TEST_P(Founders, AreFoundBeforeBootstrapExpectFoundsAgain) {
   for (const std::size_t seed : seeds_) EXPECT_TRUE(world.machine(seed).directory.ended.empty());
 }
 
-TEST_P(Founders, AllEndInOneLogAfterFoundingAgainBehindAPartition) {
+TEST_P(Founders, StayApartAfterFoundingAgainBehindAPartition) {
   checkers.allow_several_logs();
   start_all(6, 3);
-  for (int round = 0; round < 2; ++round) {
-    stop_seeds();
-    world.partition(seeds_);
-    reimage_seeds();
-    ASSERT_TRUE(soon([&] { return status(0).voters.size() == 3; }) && write(0));
-    ASSERT_NE(status(0).log, log_);
-    world.run_for(1s);
-    world.mend_network();
-    expect_the_first_log();
-  }
+  stop_seeds();
+  world.partition(seeds_);
+  reimage_seeds();
+  ASSERT_TRUE(soon([&] { return status(0).voters.size() == 3; }) && write(0));
+  const consensus::LogId second = status(0).log;
+  world.mend_network();
+  world.run_for(30s);
+
+  EXPECT_EQ(status(0).log, second);
+  EXPECT_EQ(status(3).log, log_);
+  EXPECT_THAT(warnings, testing::HasSubstr(to_text(second)));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Founders, testing::Range<std::uint64_t>(1, 5));
+
+TEST(FoundingWithoutDisks, IsRefusedOnRequest) {
+  LogScript script;
+  script.start({.has_directory = false});
+  script.world.run_for(1s);
+  script.world.log(0)->found(10s);
+  script.world.run_for(10s);
+  EXPECT_EQ(script.world.log(0)->replica().founding(), Founding::has_no_disk);
+  EXPECT_TRUE(script.status(0).log.is_nobody());
+}
+
+TEST(FoundingOnDisks, LeavesASeatVacantRatherThanGivingItToAMemberWithoutADisk) {
+  LogScript script;
+  script.start({.begins_alone = true});
+  script.start();
+  script.start();
+  script.start({.has_directory = false});
+  ASSERT_TRUE(script.gets_voters({0, 1, 2}));
+  script.world.crash(2);
+  script.world.run_for(1min);
+  EXPECT_EQ(script.voters(), (Members{0, 1, 2}));
+
+  script.start();
+  EXPECT_TRUE(script.gets_voters({0, 1, 4}));
+}
 
 TEST(FoundingWithoutDisks, TheOnlyVoterWarns) {
   LogScript script;

@@ -36,8 +36,8 @@ TEST_P(LifeTrial, LosesNothingAndGoesOnThroughHalfFailures) {
   EXPECT_GT(result.longest_gaps.size(), 1U);
 }
 
-TEST_P(LifeTrial, GivesNoNumberOfAViewAgainWhenTwoLogsMeet) {
-  EXPECT_EQ(run_meeting(GetParam()), "");
+TEST_P(LifeTrial, KeepsClustersAndTheirCopiesApart) {
+  EXPECT_EQ(run_neighbours(GetParam()), "");
 }
 
 /// A member on a new disk and one without a vote used to renew each other's word of the leader.

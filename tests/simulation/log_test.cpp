@@ -355,6 +355,7 @@ TEST_F(LogTest, EverybodyStartsAgainWithTheSameLog) {
 
 TEST_F(LogTest, WithoutAMajorityItSaysWhoIsMissing) {
   three_voters();
+  ASSERT_TRUE(soon([this] { return status(1).voters.size() == 3; }));
 
   world.crash(0);
   world.crash(2);

@@ -14,7 +14,10 @@ inline std::string one_log_or_why_not(LogScript& script) {
   const bool agree =
       script.soon([&] { return script.has_converged() && script.voters().size() == 3; }, 60s);
   for (std::size_t member = 0; member < script.world.size(); ++member) {
-    if (!script.world.machine(member).directory.ended.empty()) return "a second log was begun";
+    const bool has_left_one = !script.world.machine(member).directory.ended.empty();
+    if (has_left_one || (!agree && script.status(member).log != script.status(0).log)) {
+      return "a second log was begun";
+    }
   }
   return agree ? script.checkers.text() : "no three voters agree";
 }

@@ -135,6 +135,12 @@ terminal::Outcome<terminal::ExitCode> run_check(const std::string& file) {
   if (const std::string notice = agent::loopback_notice(*config); !notice.empty()) {
     terminal::remark("config check", notice);
   }
+  if (config->settings.data_dir.empty() && config->settings.agreement.vote == VotePolicy::prefer) {
+    terminal::remark(
+        "config check",
+        to_text(config->origin_of("vote")) +
+            ": vote: without data-dir, this member gets no vote in a Raft log on disks");
+  }
   if (agent::risks_second_log(*config)) {
     const std::string key =
         config->settings.agreement.is_introducer ? "is-introducer" : "bootstrap-expect";

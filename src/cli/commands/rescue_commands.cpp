@@ -149,11 +149,6 @@ terminal::Outcome<terminal::ExitCode> run_restore(const RestoreOptions& options)
             << (options.cluster.empty() ? "" : " and --cluster")
             << " first, then the others with empty data directories.\n";
   if (facts->is_possibly_old) std::cout << possibly_old_text;
-  if (options.token_floor == 0 && facts->taken > std::chrono::system_clock::now()) {
-    std::cerr << "rollcall: restore: warning: this machine's clock is earlier than the backup, so "
-                 "fencing tokens may go back. Empty the directory, and restore again with a right "
-                 "clock or with --token-floor\n";
-  }
   return terminal::ExitCode::done;
 }
 
@@ -205,7 +200,7 @@ std::optional<terminal::Failure> objection(const agent::Survivor& survivor,
   }
   const std::size_t voters = others.size() + (survivor.votes() ? 1 : 0);
   const std::size_t able = here.size() + (survivor.votes() ? 1 : 0);
-  if (2 * able <= voters) return std::nullopt;
+  if (2 * able <= voters || (survivor.has_forked() && here.empty())) return std::nullopt;
   const std::string why =
       here.empty() ? survivor.member() + " is the only voter already"
                    : list_text(here) + (here.size() == 1 ? " answers" : " answer") +
@@ -233,8 +228,8 @@ void describe(const agent::Survivor& survivor,
   std::cout << (lost.size() == 1 ? "This voter does not answer: " : "These voters do not answer: ")
             << list_text(lost)
             << ".\n"
-               "Entries that only they had are lost. If they do come back, they put their own data "
-               "aside and follow this log.\n";
+               "Entries that only they had are lost. If they do come back, they stay apart as "
+               "the old cluster, until you empty their data directories.\n";
 }
 
 terminal::Outcome<terminal::ExitCode> run_recover(const RecoverOptions& options) {
@@ -257,8 +252,8 @@ terminal::Outcome<terminal::ExitCode> run_recover(const RecoverOptions& options)
   if (!before) return terminal::refused("recover", before.error().message);
   give_to_owner(options.directory);
   std::cout << printable(survivor->member())
-            << " is now the only voter. Start its agent, then the others: they become voters once "
-               "they have caught up.\n"
+            << " is now the only voter. Start its agent, then the other voters with empty data "
+               "directories: they vote again once they have caught up.\n"
                "The previous log is in "
             << printable(before->string()) << "; remove that file once everything works.\n";
   return terminal::ExitCode::done;

@@ -180,9 +180,13 @@ terminal::Outcome<AgentReport> ask_agent(const AgentOptions& options) {
 
   AgentReport report{.facts = facts_in(*status, *config, *members),
                      .data_directory = config->data_dir};
+  report.facts.cluster_id = status->cluster_id;
+  report.facts.seeds_disagree = status->seeds_disagree;
+  report.facts.other_clusters = status->other_clusters;
   if (report.facts.sealed) report.facts.differing_key_files = differing_key_files(options);
   if (const auto& log = status->agreement.state) {
     report.facts.voters = log->voters;
+    report.facts.voters_in_memory = log->voters_in_memory;
     report.facts.fork = log->fork;
     report.facts.stuck_learners = log->stuck_learners;
     report.facts.cannot_apply = log->cannot_apply;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "rollcall/agent.hpp"
 #include "rollcall/groups.hpp"
 
 /// What `rollcall doctor` has found out, before anybody judges it.
@@ -122,6 +123,10 @@ struct AgentFacts {
   std::string transport = {};
   /// As in AgreementStatus.
   std::string fork = {};
+  std::vector<std::string> voters_in_memory = {};
+  std::string cluster_id = {};
+  bool seeds_disagree = false;
+  std::vector<OtherCluster> other_clusters = {};
   std::vector<std::string> stuck_learners = {};
   std::vector<std::string> cannot_apply = {};
   std::vector<std::string> outdated_absent = {};

@@ -100,7 +100,12 @@ Names other_seeds(const AgentFacts& agent) {
 
 Finding judge_cluster(const AgentFacts& agent) {
   Finding finding{.check = "cluster", .verdict = Verdict::wrong};
-  if (agent.shut_out) {
+  if (agent.seeds_disagree) {
+    finding.text = "the seeds belong to different clusters, so this member joins none of them";
+    finding.advice.push_back(
+        {"compare cluster_id at each seed, correct 'join', and restart the agent",
+         "rollcall status"});
+  } else if (agent.shut_out) {
     finding.text = agent.not_member;
     finding.advice.push_back(
         {"copy a member's key file to this machine, and restart the agent. To see where a member "
@@ -125,7 +130,9 @@ Finding judge_cluster(const AgentFacts& agent) {
          "rollcall voters"});
   } else if (!agent.not_to_restart.empty()) {
     finding.text = "writes are accepted, but stop no member now: " + agent.not_to_restart;
-    finding.advice.push_back({"check which voter does not work", "rollcall voters"});
+    finding.advice.push_back(
+        {"check which voter does not work; only a member with a data directory can replace it",
+         "rollcall voters"});
   } else if (const Names others = other_seeds(agent); agent.phase == "alone" && !others.empty()) {
     // The first of a new cluster, or shut out by a firewall.
     finding.verdict = Verdict::warning;
@@ -145,7 +152,8 @@ Finding founding_risk() {
       .check = "founding",
       .verdict = Verdict::warning,
       .text = "with an empty disk and a late network, this member could create a second Raft log",
-      .advice = {{"its writes would be lost; remove is-introducer and bootstrap-expect once the "
+      .advice = {{"it would stay apart once a client has used it; remove is-introducer and "
+                  "bootstrap-expect once the "
                   "cluster runs"}}};
 }
 
@@ -349,7 +357,8 @@ Finding judge_directory(const DirectoryFacts& data) {
   Finding finding{.check = "data directory", .text = data.path};
   if (data.path.empty()) {
     finding.verdict = Verdict::warning;
-    finding.text = "none: the agent loses its state when it restarts";
+    finding.text =
+        "none: the agent loses its state when it restarts, and gets no vote in a Raft log on disks";
     finding.advice.push_back({"start the agent with --data-dir /var/lib/rollcall"});
   } else if (!data.trouble.empty()) {
     finding.verdict = Verdict::wrong;

@@ -86,6 +86,26 @@ TEST(DoctorJudgement, AdvisesToSaveBothHistoriesOfAFork) {
                                        Not(HasSubstr("rollcall voters"))));
 }
 
+TEST(DoctorJudgement, NamesVotersWithoutADiskBesideOneWithADisk) {
+  DoctorFacts facts = healthy();
+  facts.agent->voters = {"db1", "db2", "db3"};
+  facts.agent->voters_in_memory = {"db2", "db3"};
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong voters: "), HasSubstr("on no disk: db2")));
+
+  facts.agent->voters_in_memory = facts.agent->voters;
+  EXPECT_THAT(complaints(facts), Not(HasSubstr("on no disk")));
+}
+
+TEST(DoctorJudgement, SaysWhichOfTwoClustersIsTheCopy) {
+  DoctorFacts facts = healthy();
+  facts.agent->cluster_id = "1b";
+  facts.agent->other_clusters = {{.id = "1c", .member = "db9", .is_copy = true}};
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("db9"), HasSubstr("that one is a restored")));
+
+  facts.agent->other_clusters[0].id = "1a";
+  EXPECT_THAT(complaints(facts), HasSubstr("this one is a restored"));
+}
+
 TEST(DoctorJudgement, WarnsBeforeALimitIsReached) {
   DoctorFacts facts = healthy();
   facts.agent->limits = {{"members", 199'999, 250'000}};

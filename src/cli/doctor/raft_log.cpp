@@ -9,13 +9,40 @@ namespace rollcall::cli::doctor {
 namespace {
 
 Finding fork_alarm(const AgentFacts& agent) {
+  return {.check = "history",
+          .verdict = Verdict::wrong,
+          .text = agent.fork,
+          .advice = {{"first save the copy of each voter, and of each member named here",
+                      "rollcall backup --local FILE"}}};
+}
+
+Finding other_cluster(const AgentFacts& agent, const OtherCluster& other) {
+  const std::string who = other.member + " at " + other.address;
+  const std::string id = other.id.empty() ? "" : " (id " + other.id + ")";
+  if (other.is_copy) {
+    // Ids begin with the time at which they were drawn.
+    const std::string copy = other.id > agent.cluster_id ? "that" : "this";
+    return {.check = "other-cluster",
+            .verdict = Verdict::wrong,
+            .text = who + " is in another cluster" + id + ", and " + copy +
+                    " one is a restored or recovered copy: jobs may run in both",
+            .advice = {{"stop the cluster that you do not want, and empty its data directories"}}};
+  }
+  return {.check = "other-cluster",
+          .verdict = Verdict::wrong,
+          .text = who + " is in another cluster with the same name" + id + ", which stays apart",
+          .advice = {{"if it belongs here, stop it and empty its data directory"},
+                     {"otherwise correct 'join' in both; if a failed member had that address",
+                      "rollcall force-leave NAME"}}};
+}
+
+Finding diskless_voters(const AgentFacts& agent) {
   return {
-      .check = "history",
+      .check = "voters",
       .verdict = Verdict::wrong,
-      .text = agent.fork,
-      .advice = {
-          {"restart nothing yet; first save the copy of each voter, and of each member named here",
-           "rollcall backup --local FILE"}}};
+      .text = "these voters have no data directory, so writes may be on no disk: " +
+              first_few(agent.voters_in_memory, "more"),
+      .advice = {{"restart them with --data-dir, one at a time, or add members that have one"}}};
 }
 
 Finding stuck_learners(const AgentFacts& agent) {
@@ -66,6 +93,12 @@ Finding distant_voters(const AgentFacts& agent) {
 
 void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings) {
   if (!agent.fork.empty()) findings.push_back(fork_alarm(agent));
+  for (const OtherCluster& other : agent.other_clusters)
+    findings.push_back(other_cluster(agent, other));
+  // A trial without any disk is told so under "data directory".
+  if (!agent.voters_in_memory.empty() && agent.voters_in_memory.size() < agent.voters.size()) {
+    findings.push_back(diskless_voters(agent));
+  }
   if (!agent.cannot_apply.empty()) findings.push_back(unfit_members(agent));
   if (!agent.outdated_absent.empty()) findings.push_back(outdated_absentees(agent));
   if (!agent.stuck_learners.empty()) findings.push_back(stuck_learners(agent));

@@ -19,6 +19,7 @@ enum class Founding : std::uint8_t {
   founded,
   log_known,    // this member or another one has a log, or had one
   cannot_vote,  // it has `vote: never`, or its store cannot be used
+  has_no_disk,  // it has no data directory
   not_needed    // etcd keeps the log
 };
 

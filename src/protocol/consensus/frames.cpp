@@ -34,8 +34,8 @@ enum class Kind : std::uint8_t {
   cut_report = 12,
   check_failed = 13,
   want_voters = 14,
-  meet = 15,
-  log_over = 16,
+  meet = 15,      // retired
+  log_over = 16,  // retired
   relay = 17,
   raft_all_clear = 18,
   fetch_reply_all_clear = 19,
@@ -289,41 +289,6 @@ Frame read_want_voters(Reader& in) {
   return WantVoters{.log = log, .wanted = wanted};
 }
 
-void write(Writer& out, const Meet& frame) {
-  out.choice(Kind::meet);
-  out.word(frame.rank.recoveries);
-  out.word(frame.rank.most_voters);
-  out.word(frame.rank.doublings);
-  out.life_id(frame.rank.log);
-  out.word(frame.unix_seconds);
-  out.flag(frame.is_led);
-  out.flag(frame.is_passed_on);
-}
-Frame read_meet(Reader& in) {
-  Meet frame;
-  frame.rank.recoveries = in.word<std::uint8_t>();
-  frame.rank.most_voters = in.word<std::uint8_t>();
-  frame.rank.doublings = in.word<std::uint8_t>();
-  frame.rank.log = in.life_id();
-  frame.unix_seconds = in.word<std::uint64_t>();
-  frame.is_led = in.flag();
-  frame.is_passed_on = in.flag();
-  in.require(!frame.rank.log.is_nobody());
-  return frame;
-}
-
-void write(Writer& out, const LogOver& frame) {
-  out.choice(Kind::log_over);
-  out.life_id(frame.ended.log);
-  out.life_id(frame.ended.successor);
-}
-Frame read_log_over(Reader& in) {
-  const LogId log = in.life_id();
-  const LogId successor = in.life_id();
-  in.require(!log.is_nobody() && !successor.is_nobody() && log != successor);
-  return LogOver{{.log = log, .successor = successor}};
-}
-
 void write(Writer& out, const Renew& frame) {
   out.choice(Kind::renew);
   out.word(frame.token);
@@ -450,6 +415,9 @@ std::optional<Frame> read(Kind kind, Reader& in) {
     case Kind::fetch_reply:
     case Kind::fetch_reply_all_clear:
       return read_fetch_reply(in, kind == Kind::fetch_reply_all_clear);
+    case Kind::meet:
+    case Kind::log_over:
+      break;
     case Kind::renew:
       return read_renew(in);
     case Kind::renew_reply:
@@ -460,10 +428,6 @@ std::optional<Frame> read(Kind kind, Reader& in) {
       return read_check_failed(in);
     case Kind::want_voters:
       return read_want_voters(in);
-    case Kind::meet:
-      return read_meet(in);
-    case Kind::log_over:
-      return read_log_over(in);
     case Kind::relay:
       return read_relay(in);
     case Kind::history_request:
@@ -488,7 +452,9 @@ std::expected<Frame, FrameError> decode_frame(Bytes bytes) {
     return std::unexpected(FrameError::malformed);
   }
   Reader reader(bytes);
-  auto frame = read(static_cast<Kind>(reader.word<std::uint8_t>()), reader);
+  const auto kind = static_cast<Kind>(reader.word<std::uint8_t>());
+  if (kind == Kind::meet || kind == Kind::log_over) return std::unexpected(FrameError::retired);
+  auto frame = read(kind, reader);
   if (!frame) return std::unexpected(FrameError::unknown_kind);
   if (!reader.is_whole()) return std::unexpected(FrameError::malformed);
   return std::move(*frame);
@@ -497,6 +463,7 @@ std::expected<Frame, FrameError> decode_frame(Bytes bytes) {
 std::string_view to_text(FrameError error) {
   switch (error) {
     case FrameError::unknown_kind:
+    case FrameError::retired:
       return "unknown frame";
     case FrameError::malformed:
       return "the frame is truncated, too long, or has an invalid value";

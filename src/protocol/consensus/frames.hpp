@@ -13,7 +13,6 @@
 #include "base/ids.hpp"
 #include "protocol/consensus/log.hpp"
 #include "protocol/consensus/raft/messages.hpp"
-#include "protocol/consensus/replica/log_rank.hpp"
 #include "protocol/consensus/topic.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/lease_keeper.hpp"
@@ -140,21 +139,6 @@ struct WantVoters {
   bool operator==(const WantVoters&) const = default;
 };
 
-/// "How does your log rank?" From the leader of a log to members of another, who pass it on to
-/// their leader; or the answer of a member whose log has none.
-struct Meet {
-  LogRank rank;
-  std::uint64_t unix_seconds = 0;  // since 1970, by the sender's clock
-  bool is_led = false;
-  bool is_passed_on = false;
-  bool operator==(const Meet&) const = default;
-};
-/// The answer to whatever is said for a log that has ended.
-struct LogOver {
-  EndedLog ended;
-  bool operator==(const LogOver&) const = default;
-};
-
 /// A client's heartbeat, to the leader.
 struct Renew {
   std::uint64_t token = 0;
@@ -212,13 +196,14 @@ struct Relay {
   bool operator==(const Relay&) const = default;
 };
 
-/// For the log (replica.hpp) up to LogOver; the rest, except Relay, for the agreement above it.
+/// For the log (replica.hpp) up to WantVoters; the rest, except Relay, for the agreement above it.
 using Frame = std::variant<RaftFrame, BeginAsk, BeginReply, ProposeFrame, ProposeRefused, ReadFrame,
-                           ReadReply, Fetch, FetchReply, WantVoters, Meet, LogOver, Renew,
-                           RenewReply, CutReport, CheckFailed, Relay, HistoryRequest, HistoryReply>;
+                           ReadReply, Fetch, FetchReply, WantVoters, Renew, RenewReply, CutReport,
+                           CheckFailed, Relay, HistoryRequest, HistoryReply>;
 
 enum class FrameError : std::uint8_t {
   unknown_kind,  // of a later version, or nonsense
+  retired,       // release 0.4 sends it to merge logs; it is ignored
   malformed      // cut short, too long, or with a value that no rule allows
 };
 std::string_view to_text(FrameError error);

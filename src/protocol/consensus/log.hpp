@@ -91,29 +91,20 @@ struct Leadership {
   std::uint64_t previous_term = 0;
 };
 
-/// To the leader: members of another log are here, whose views had numbers, too.
-struct MetLog {
-  LogId log;
-  bool is_led = false;             // it gives numbers now
-  std::uint64_t unix_seconds = 0;  // since 1970: the later one of both leaders' clocks
-};
-
-/// A log that gave way to another.
+/// A log that this member has left for another.
 struct EndedLog {
   LogId log;
   LogId successor;
   bool operator==(const EndedLog&) const = default;
 };
-/// The last event of a log: what follows for this member is in its successor, from the beginning.
+
+/// The last event of a log at this member, which follows the successor from its beginning.
 struct Ended {
   EndedLog what;
-  /// False if only this member leaves the log: it has no vote there and finds no voter. The log may
-  /// continue without it.
-  bool is_decided = true;
 };
 
-using LogEvent = std::variant<Committed, Restored, ReadReady, ReadFailed, ProposalRefused,
-                              Leadership, MetLog, Ended>;
+using LogEvent =
+    std::variant<Committed, Restored, ReadReady, ReadFailed, ProposalRefused, Leadership, Ended>;
 
 inline bool may_name_leader(Duration stale_for) {
   return stale_for < Timing::stale_max;
@@ -209,6 +200,8 @@ struct Peer {
   bool applies_version_5 = false;
   /// It can apply version 6 of the commands, and knows fetches with topics.
   bool applies_version_6 = false;
+  /// It can apply version 7 of the commands.
+  bool applies_version_7 = false;
   /// Its registry has stopped, while its Raft may go on. Members say so since 0.4; for older ones,
   /// see Peers::judged_by().
   bool cannot_apply = false;
@@ -227,6 +220,10 @@ struct Peer {
   bool lacks_seeds = false;
   /// Only of this member itself: many are joining, and its list may lack some for a while.
   bool awaits_members = false;
+  /// Only of this member itself: the id that it advertises. Nobody: it has none yet.
+  LogId cluster;
+  /// Only of this member itself: a cluster that it has met, and could go over to.
+  LogId other_cluster;
   /// Roughly, and only of members that store a log. Zero: near, or not known.
   Duration round_trip{};
   std::string zone;     // of its tag "zone"

@@ -27,7 +27,7 @@ enum class LifeMutant : std::uint8_t {
   begins_unasked,    // nor asks those who would begin one too
   drops_voters,      // whoever stops loses its vote, and three voters become one
   ready_at_once,     // an update goes on while the voters are not whole
-  no_log_gives_way,  // of two logs that meet, both go on
+  admits_strangers,  // members of another cluster are admitted
 };
 
 /// Unsafe ways to renew or end a lease (tests/simulation/holders_test.hpp).

@@ -9,9 +9,10 @@
 namespace rollcall::consensus {
 
 bool Peer::can_apply(std::uint8_t version) const {
-  static_assert(registry::command_version == 6, "a new version needs a letter, and a case here");
+  static_assert(registry::command_version == 7, "a new version needs a letter, and a case here");
   if (cannot_apply) return false;
-  if (version >= 6) return applies_version_6;
+  if (version >= 7) return applies_version_7;
+  if (version == 6) return applies_version_6;
   if (version == 5) return applies_version_5;
   if (version == 4) return applies_version_4;
   return version < 3 || applies_version_3;

@@ -44,18 +44,6 @@ std::string quorum_advice(const Reason& reason) {
          ", 'rollcall recover' continues with what is left";
 }
 
-std::string other_log_advice(const Reason& reason) {
-  if (reason.other_log.is_nobody()) return {};
-  const std::string others =
-      ". Meanwhile " + reason.subject + " follows another Raft log, " + to_text(reason.other_log);
-  if (!reason.has_log) return others + ", and this member will soon do the same";
-  return others +
-         ". Start the missing voters. If they are lost, 'rollcall recover' lets this member's "
-         "log, " +
-         to_text(reason.log) +
-         ", continue; or stop this agent and move raft.db out of its data directory to give it up";
-}
-
 // Each of the following words one group of kinds, and returns an empty text for the others.
 
 std::string own_state_text(const Reason& reason) {
@@ -120,25 +108,21 @@ std::string no_log_text(const Reason& reason) {
 std::string no_leader_text(const Reason& reason) {
   const std::string voters = "no leader: of the voters " + joined(reason.voters);
   const std::string missing = voters + ", these are missing: " + absentees_text(reason);
-  const std::string other = other_log_advice(reason);
   switch (reason.kind) {
     case Reason::Kind::no_voter_known:
-      return "no leader: this member does not know any voter yet" + other;
+      return "no leader: this member does not know any voter yet";
     case Reason::Kind::electing:
-      if (!reason.absentees.empty()) return missing + "; the others are about to elect one" + other;
-      return "no leader: waiting for an election among the voters " + joined(reason.voters) + other;
+      if (!reason.absentees.empty()) return missing + "; the others are about to elect one";
+      return "no leader: waiting for an election among the voters " + joined(reason.voters);
     case Reason::Kind::election_overdue:
       return (reason.absentees.empty() ? voters + " none is known to lead, although all are listed"
                                        : missing + "; the others have not elected one") +
              "; this member or they may be cut off, or have a full or damaged disk: run 'rollcall "
-             "doctor' on each voter" +
-             other;
+             "doctor' on each voter";
     case Reason::Kind::no_quorum:
-      return missing + quorum_advice(reason) + other;
-    case Reason::Kind::log_gives_way:
-      return "two Raft logs met, and this member's, " + to_text(reason.log) + ", gives way to " +
-             to_text(reason.other_log) +
-             ": its contents are saved aside, and this member follows the other log";
+      return missing + quorum_advice(reason);
+    case Reason::Kind::changes_cluster:
+      return "this member is about to follow another Raft log";
     default:
       return {};
   }

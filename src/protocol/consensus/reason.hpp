@@ -53,12 +53,12 @@ struct Reason {
     seeds_silent,
     listens_before_founding,
     no_founder,
-    // The log has no leader. Another log, if one is near: subject, other_log.
+    // The log has no leader.
     no_voter_known,
     electing,          // voters, absentees
     election_overdue,  // voters
     no_quorum,         // voters, absentees, has_log
-    log_gives_way,     // log, other_log
+    changes_cluster,
     // The voters are not whole.
     leader_listens,
     voters_silent,       // needed, absentees
@@ -82,7 +82,6 @@ struct Reason {
   std::size_t present = 0;
   std::size_t needed = 0;
   LifeId log = {};
-  LifeId other_log = {};
   bool has_log = false;  // this member is a voter or a learner
 
   explicit operator bool() const { return kind != Kind::none; }

@@ -88,13 +88,9 @@ struct Timing {
   /// A listening member wakes up this often. After a longer gap it was paused, and heard nobody.
   static constexpr Duration listen_step = Millis(250);
   static constexpr Duration listen_gap_max = Seconds(1);
-  /// How often a leader asks another log for its rank, and how soon it may ask again.
-  static constexpr Duration meet_interval = Seconds(1);
-  static constexpr Duration meet_again = Millis(100);
-  /// A member that knows of its log's end stays this long, so that the others hear of it.
-  static constexpr Duration end_linger = Millis(500);
-  /// A follower that finds no member of its log for this long follows the other log.
-  static constexpr Duration isolation_timeout = Seconds(30);
+  /// A member without a vote follows a restored or recovered copy of its cluster after this long
+  /// without a live voter.
+  static constexpr Duration successor_delay = Seconds(5);
 
   // --- following without a vote ---
   /// How long a voter holds a fetch while there is nothing new.
@@ -190,8 +186,6 @@ struct Timing {
   static constexpr Duration gathering_per_member = Micros(300);
   static constexpr Duration gathering_max = Millis(100);
   static constexpr Duration batch_end_spread_per_member = Millis(30);
-  /// New names of a lineage wait this long, so that many joins cost one write.
-  static constexpr Duration lineage_store_delay = Seconds(10);
 };
 
 constexpr bool Timing::is_ordered() const {

@@ -185,6 +185,10 @@ const std::string& Node::address_trouble() const {
   return state_->own_address().trouble();
 }
 
+bool Node::do_seeds_disagree() const {
+  return state_->joiner().do_seeds_disagree();
+}
+
 bool Node::is_shut_out() const {
   return state_->joiner().is_shut_out();
 }

@@ -110,6 +110,10 @@ struct PingCommand {
   std::vector<std::string> names;
   bool also_large = false;
 };
+/// This member's Lineage has changed. It forgets all others, and begins a new life.
+struct ChangeClusterCommand {
+  std::optional<Address> seed;
+};
 /// What the host says of its addresses, at the start and after each change.
 struct HostNetwork {
   enum class Own : std::uint8_t { up, down, missing };
@@ -124,7 +128,7 @@ struct HostNetwork {
 using Command =
     std::variant<JoinCommand, CancelJoinCommand, LeaveCommand, ForceLeaveCommand, SetTagsCommand,
                  SetFactsCommand, ChangeFactsCommand, ChangeSettingsCommand, BeginLifeCommand,
-                 LookForCommand, PingCommand, HostNetwork>;
+                 LookForCommand, PingCommand, ChangeClusterCommand, HostNetwork>;
 
 /// What became of the homes when they were tried in the background and none could be joined.
 struct JoinTrouble {
@@ -276,6 +280,8 @@ class Node {
   [[nodiscard]] std::size_t seed_count() const;
   /// Why others cannot reach this member at its address; empty if nothing is known.
   [[nodiscard]] const std::string& address_trouble() const;
+  /// This member is new, and its seeds belong to different clusters.
+  [[nodiscard]] bool do_seeds_disagree() const;
   /// Joiner::is_shut_out().
   [[nodiscard]] bool is_shut_out() const;
   /// Whether some member that was asked to let this one in has not answered yet.

@@ -198,13 +198,10 @@ void Node::State::handle(const wire::Report& report, const Address& from, const 
 }
 
 void Node::State::handle(const wire::Update& update, const Address& from, const LifeId& sender) {
-  // Without tags, a record does not say which cluster it is of.
-  if (!update.has_tags && membership_.may_be_foreign(sender) && !context.table.find(update.name)) {
-    return;
-  }
-  // The sender may know this member's name, or may have taken it for one of its own.
+  if (membership_.is_uninvited(update, sender)) return;
+  // The sender learns from the answer that it has met another cluster.
   if (update.life.id == sender && context.now >= next_foreign_answer_ &&
-      !membership_.admit(update)) {
+      membership_.is_foreign(update)) {
     next_foreign_answer_ = context.now + foreign_answer_gap;
     outbox_.send_record(from, compose_update(context.self_record()));
   }

@@ -476,6 +476,21 @@ void Node::State::execute(CommandId id, const LookForCommand& command) {
   done(id, CommandResult::done);
 }
 
+void Node::State::execute(CommandId id, const ChangeClusterCommand& command) {
+  if (context.phase == Phase::leaving || context.phase == Phase::left) {
+    return done(id, CommandResult::not_allowed);
+  }
+  standing_aside_.stop();
+  name_claim_.stop();
+  stop_all();
+  membership_.forget_all();
+  context.phase = Phase::joined;
+  membership_.renew_life(context.self_record().life.boot);
+  take_part();
+  joiner_.go_to(command.seed);
+  done(id, CommandResult::done);
+}
+
 void Node::State::execute(CommandId id, const HostNetwork& host) {
   own_address_.on_host(host);
   done(id, CommandResult::done);

@@ -162,6 +162,7 @@ class Node::State final : private Registrar,
   void execute(CommandId id, const BeginLifeCommand& command);
   void execute(CommandId id, const LookForCommand& command);
   void execute(CommandId id, const PingCommand& command);
+  void execute(CommandId id, const ChangeClusterCommand& command);
   void execute(CommandId id, const HostNetwork& host);
   void done(CommandId id, CommandResult result) const;
 

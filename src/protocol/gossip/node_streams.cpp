@@ -98,6 +98,17 @@ void Node::State::answer(StreamId id, const wire::JoinRequest& request, const Li
   if (sender == context.self_record().life.id) {
     return context.reply(id, welcome_reply(), AfterReply::close);
   }
+  if (membership_.is_foreign(request.self)) {
+    membership_.keep_out(request.self, Contact::asks);
+    return reply_in_the_way(id, wire::JoinStatus::wrong_cluster, context.self_record());
+  }
+  if (membership_.must_not_choose(request.self)) {
+    return refuse(id, wire::RefusalCode::not_joined, std::string(seeds_disagree_text));
+  }
+  // It only wants to know which cluster this is.
+  if (request.looked_for == sender) {
+    return reply_in_the_way(id, wire::JoinStatus::welcome, context.self_record());
+  }
   const auto known = context.table.find(request.self.name);
   if (known && context.table.at(*known).life != request.self.life) {
     const Record& record = context.table.at(*known);
@@ -134,7 +145,6 @@ void Node::State::let_in(StreamId id, wire::Update newcomer) {
                                  !wire::find_tag(newcomer.tags, transport_tag) &&
                                  (!earlier || is_final(context.table.at(*earlier).state));
   newcomer.age = wire::Age::news;
-  // A member of another cluster with this name is not learned, and sees that from the reply.
   const bool is_unknown = !context.table.find(newcomer.life.id);
   learn(newcomer, introduces_itself ? Provenance::join : Provenance::datagram);
   const auto slot = context.table.find(newcomer.life.id);

@@ -37,7 +37,7 @@ struct PersistLog {
   consensus::LogId log;
 };
 
-/// gossip::Lineage::encoded().
+/// gossip::Lineage::text().
 struct PersistLineage {
   std::string encoded;
 };

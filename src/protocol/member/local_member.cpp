@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/consensus/mutants.hpp"
 #include "protocol/wire/stream.hpp"
 
 namespace rollcall::member {
@@ -18,8 +19,8 @@ gossip::Config node_config(Setup& setup, const std::optional<IdentityNotary>& no
   if (!setup.services.empty() || !setup.saved_services.empty()) {
     config.tags.emplace(services_tag, "");
   }
-  config.lineage = &lineage;
-  if (lineage.is_established()) config.tags.emplace(gossip::Lineage::tag, lineage.tag_text());
+  if (!is_mutant(consensus::LifeMutant::admits_strangers)) config.lineage = &lineage;
+  if (!lineage.own().is_empty()) config.tags.emplace(gossip::Lineage::tag, lineage.text());
   if (notary) config.notary = &*notary;
   return config;
 }
@@ -29,7 +30,7 @@ gossip::Config node_config(Setup& setup, const std::optional<IdentityNotary>& no
 LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
     : identity_(setup.identity),
       notary_(identity_.own ? std::optional<IdentityNotary>(identity_.own) : std::nullopt),
-      lineage_(setup.config.name, setup.saved_lineage),
+      lineage_(setup.saved_lineage, setup.saved_log, stored_log_in),
       node_(node_config(setup, notary_, lineage_), setup.boot, setup.seed, now),
       context_(node_, setup.has_directory),
       keys_(context_, setup.keys, identity_.own),
@@ -38,7 +39,8 @@ LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
       coordinates_(context_, setup.seed + 4),
       query_server_(context_, identity_),
       query_client_(context_, identity_, query_server_),
-      log_bridge_(context_, setup.has_log),
+      lineage_keeper_(context_, lineage_, setup.saved_lineage, setup.has_log),
+      log_bridge_(context_, lineage_keeper_, setup.has_log),
       arrival_(context_, {.remembers_peers = !setup.saved_peers.empty(),
                           .may_be_first = setup.may_be_first,
                           .may_vote = setup.may_vote,

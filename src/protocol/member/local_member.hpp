@@ -48,6 +48,8 @@ struct Setup {
   std::optional<gossip::VersionedSettings> saved_settings = {};
   ServiceRows saved_services = {};
   std::string saved_lineage = {};
+  /// The log that the data directory has; nobody: none.
+  LifeId saved_log = {};
   /// False: the disk was full. If the counter is used again, the cluster has it raised.
   bool is_boot_stored = true;
   /// Whether it may create a cluster if it finds none.
@@ -108,6 +110,11 @@ class LocalMember {
   [[nodiscard]] const gossip::Node& node() const { return node_; }
   /// Slots whose record, facts or own services changed since the last call, each once.
   [[nodiscard]] std::vector<gossip::Slot> take_changed_members();
+  [[nodiscard]] const gossip::ClusterClaim& cluster() const { return lineage_.own(); }
+  /// The clusters with the same name that this member has met lately, and stays apart from.
+  [[nodiscard]] std::vector<gossip::OtherCluster> other_clusters() const {
+    return lineage_keeper_.reported();
+  }
   [[nodiscard]] const Services& services() const { return services_.all(); }
   [[nodiscard]] std::vector<DrainInForce> drains() const { return services_.drains(); }
   [[nodiscard]] ServiceUsage service_usage() const { return services_.usage(); }
@@ -150,7 +157,7 @@ class LocalMember {
   QueryServer query_server_;
   QueryClient query_client_;
   CloneGuard clone_guard_{context_};
-  LineageKeeper lineage_keeper_{context_, lineage_};
+  LineageKeeper lineage_keeper_;
   LogBridge log_bridge_;
   LongSuspects long_suspects_{context_};
   RestartHolds restarts_{context_};

@@ -35,6 +35,7 @@ constexpr std::uint8_t version_of(Kind kind) {
 
 /// Later versions have further forms of some kinds.
 constexpr bool has_version(Kind kind, std::uint8_t version) {
+  if (version == 7) return kind == Kind::renumber;
   if (version == 6) return kind == Kind::join || kind == Kind::release_shards;
   if (version == 4) return kind == Kind::join || kind == Kind::change_cluster;
   const bool is_of_cluster = kind == Kind::change_cluster || kind == Kind::renumber;
@@ -190,7 +191,7 @@ Renumber read_renumber(Reader& in, std::uint8_t version) {
   renumber.floor = in.word<std::uint64_t>();
   renumber.log = in.life_id();
   renumber.is_led = in.flag();
-  in.require(renumber.floor <= renumber_floor_max && !renumber.log.is_nobody());
+  in.require(renumber.floor <= renumber_floor_max && renumber.log.is_nobody() == (version == 7));
   return renumber;
 }
 
@@ -220,12 +221,13 @@ Kind kind_of(const Command& command) {
 }
 
 std::uint8_t version_of(const Command& command) {
+  const auto* const renumber = std::get_if<Renumber>(&command.action);
+  if (renumber != nullptr && renumber->log.is_nobody()) return 7;
   if (command.begins_version_6) return 6;
   if (needs_version_5(command.action)) return 5;
   if (command.is_wide) return 4;
   const auto* const change = std::get_if<ChangeCluster>(&command.action);
   if (change != nullptr && !change->leader.empty()) return 3;
-  const auto* const renumber = std::get_if<Renumber>(&command.action);
   if (renumber != nullptr && renumber->keeps_holders) return 3;
   return version_of(kind_of(command));
 }
@@ -310,6 +312,11 @@ std::uint64_t renumber_floor(Duration since_1970) {
   constexpr std::uint64_t latest = renumber_floor_max / renumber_step;
   return std::min(static_cast<std::uint64_t>(std::max<std::int64_t>(seconds, 0)), latest) *
          renumber_step;
+}
+
+ByteVector first_command(Duration since_1970) {
+  return encode(
+      Command{.request = {}, .action = Renumber{.floor = renumber_floor(since_1970), .log = {}}});
 }
 
 std::string_view to_text(CommandError error) {

@@ -26,7 +26,7 @@ namespace rollcall::registry {
 /// The latest version of the layout, of the limits and of what the commands do. A command carries
 /// the first version that has it. A replica that meets a later one must not guess; see
 /// Registry::apply().
-inline constexpr std::uint8_t command_version = 6;
+inline constexpr std::uint8_t command_version = 7;
 
 /// Identifies one request of one client, so that a retry is answered without being executed again.
 ///
@@ -123,8 +123,10 @@ struct ChangeCluster {
 /// other log causes this once, and once more when it gets a leader after having had none.
 struct Renumber {
   std::uint64_t floor = 0;  // by the clock: seconds since 1970, times renumber_step
-  LifeId log;               // the other log, or the one that was lost
-  bool is_led = false;      // it gives numbers now
+  /// The log that was lost. Nobody, since version 7: this is a new log's first command, which lifts
+  /// only the groups that are created later, and so leaves `cluster` as it is.
+  LifeId log;
+  bool is_led = false;  // it gives numbers now
   /// Since version 3. Members keep the view that they joined with, and so leaders their tokens.
   bool keeps_holders = false;
 
@@ -133,6 +135,8 @@ struct Renumber {
 
 /// By a clock that stands at this time since 1970.
 std::uint64_t renumber_floor(Duration since_1970);
+/// The encoded command that lets a new log's fencing tokens start from that clock.
+ByteVector first_command(Duration since_1970);
 
 /// A worker has stopped working on these shards. Grants that it does not have are skipped, so a
 /// release can be repeated.

@@ -331,6 +331,10 @@ bool Registry::is_news(const LifeId& log, bool is_led) const {
 }
 
 Result Registry::run(const Renumber& renumber, Applied& applied) {
+  if (renumber.log.is_nobody()) {
+    forgotten_number_ = std::max(forgotten_number_, renumber.floor);
+    return result_of(Status::done);
+  }
   if (!is_news(renumber.log, renumber.is_led)) return result_of(Status::unchanged);
   std::erase_if(met_logs_, [&](const auto& one) { return one.first == renumber.log; });
   if (met_logs_.size() >= met_logs_max) met_logs_.erase(met_logs_.begin());

@@ -9,6 +9,7 @@
 
 #include "client/api/json.hpp"
 #include "client/api/types/settings.hpp"
+#include "rollcall/agent.hpp"
 #include "rollcall/counters.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/groups.hpp"
@@ -19,6 +20,7 @@ namespace rollcall {
 BOOST_DESCRIBE_ENUM(Phase, starting, joining, alone, joined, leaving, left, conflict, aside);
 BOOST_DESCRIBE_ENUM(JoinStage, none, saved_peers, seeds, hosts_file, lan, waiting);
 BOOST_DESCRIBE_STRUCT(FieldProblem, (), (field, message));
+BOOST_DESCRIBE_STRUCT(OtherCluster, (), (id, member, address, is_copy));
 BOOST_DESCRIBE_STRUCT(LimitUsage, (), (name, used, limit));
 BOOST_DESCRIBE_STRUCT(AgreementStatus::GivenUp, (), (log, successor, file));
 BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
@@ -108,6 +110,7 @@ ROLLCALL_API_FIELD(Agreement::state, .is_flat = true);
 
 struct Status {
   std::string cluster = {};
+  std::string cluster_id = {};
   std::string name = {};
   std::string id = {};
   std::string address = {};
@@ -118,6 +121,8 @@ struct Status {
   Phase phase = {};
   JoinStage join_stage = {};
   bool shut_out = false;
+  bool seeds_disagree = false;
+  std::vector<OtherCluster> other_clusters = {};
   bool risks_second_log = false;
   double uptime_s = 0;
   unsigned health = 0;
@@ -139,11 +144,21 @@ struct Status {
   Counters counters = {};
 };
 BOOST_DESCRIBE_STRUCT(Status, (),
-                      (cluster, name, id, address, version, commit, protocol, security, phase,
-                       join_stage, shut_out, risks_second_log, uptime_s, health, loop_lag_ms,
-                       transport, links, udp_unreachable, address_trouble, reload_trouble,
-                       skipped_files, probe_interval_ms, event_index, faults, descriptors_max,
-                       limits, members, join_tries, agreement, counters));
+                      (cluster, cluster_id, name, id, address, version, commit, protocol, security,
+                       phase, join_stage, shut_out, seeds_disagree, other_clusters,
+                       risks_second_log, uptime_s, health, loop_lag_ms, transport, links,
+                       udp_unreachable, address_trouble, reload_trouble, skipped_files,
+                       probe_interval_ms, event_index, faults, descriptors_max, limits, members,
+                       join_tries, agreement, counters));
+ROLLCALL_API_FIELD(Status::cluster_id,
+                   .help = "Drawn when the cluster was founded, restored or recovered.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Status::seeds_disagree,
+                   .help = "The seeds belong to different clusters, so this member joins none.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Status::other_clusters,
+                   .help = "Clusters with the same name that were met in the last minute.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Status::commit, .help = "The commit that the agent was built from.");
 ROLLCALL_API_FIELD(Status::join_tries, .help = "How often each stage of joining has begun.");
 ROLLCALL_API_FIELD(Status::reload_trouble, .if_default = Default::omitted);

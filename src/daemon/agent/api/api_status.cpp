@@ -72,6 +72,7 @@ api::Status status_of(const AgentPort& agent, const Config& config, const NameSc
   const MemberList members = agent.members();
   const auto uptime = std::chrono::round<std::chrono::milliseconds>(status.uptime);
   return {.cluster = status.cluster,
+          .cluster_id = status.cluster_id,
           .name = status.name,
           .id = members.self().id,
           .address = members.self().address,
@@ -82,6 +83,8 @@ api::Status status_of(const AgentPort& agent, const Config& config, const NameSc
           .phase = status.phase,
           .join_stage = status.join_stage,
           .shut_out = status.shut_out,
+          .seeds_disagree = status.seeds_disagree,
+          .other_clusters = status.other_clusters,
           .risks_second_log = risks_second_log(config),
           .uptime_s = static_cast<double>(uptime.count()) / 1000,
           .health = status.health,

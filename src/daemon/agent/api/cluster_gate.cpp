@@ -2,18 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "daemon/agent/api/cluster_gate.hpp"
 
+#include <algorithm>
+
 #include "base/cluster_header.hpp"
+#include "base/cluster_id.hpp"
 #include "base/text.hpp"
 #include "client/api/operations.hpp"
 #include "system/http/gated_stream.hpp"
 
 namespace rollcall::agent {
 namespace {
-
-/// Whether the cluster `own_id` serves a client that was last served by the cluster `clients_id`.
-bool serves_clients_of(std::string_view clients_id, std::string_view own_id) {
-  return clients_id == own_id;
-}
 
 /// Whether the answer would be the same in any cluster.
 bool concerns_only_agent(std::string_view path) {
@@ -31,9 +29,17 @@ std::string_view ClusterGate::id() {
   return id_;
 }
 
+/// A restored or recovered cluster takes over the clients of the other, unless that still runs.
+bool ClusterGate::serves_clients_of(std::string_view clients_id) const {
+  if (clients_id == id_) return true;
+  const auto other = parse_life_id(clients_id);
+  return other && are_related(*other, log_.value_or(LifeId{})) &&
+         !std::ranges::contains(read_others_(), clients_id, &OtherCluster::id);
+}
+
 std::optional<http::Response> ClusterGate::objection(std::string_view clients_id) {
   const std::string_view own_id = id();
-  if (own_id.empty() ? log_.has_value() : serves_clients_of(clients_id, own_id)) {
+  if (own_id.empty() ? log_.has_value() : serves_clients_of(clients_id)) {
     return std::nullopt;
   }
   const std::string own = own_id.empty() ? "a cluster without a Raft log" : "the cluster " + id_;

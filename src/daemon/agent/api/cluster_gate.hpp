@@ -7,8 +7,10 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/ids.hpp"
+#include "rollcall/agent.hpp"
 #include "system/http/router.hpp"
 
 namespace rollcall::agent {
@@ -21,8 +23,12 @@ class ClusterGate {
  public:
   /// As runtime::AgentMonitor::log().
   using ReadLog = std::function<std::optional<LifeId>()>;
+  /// As Status::other_clusters.
+  using ReadOthers = std::function<std::vector<OtherCluster>()>;
 
-  explicit ClusterGate(ReadLog read_log) : read_log_(std::move(read_log)) {}
+  ClusterGate(ReadLog read_log, ReadOthers read_others)
+      : read_log_(std::move(read_log)),
+        read_others_(std::move(read_others)) {}
 
   /// For http::Policy::cluster. Empty without a log.
   std::string_view id();
@@ -31,10 +37,12 @@ class ClusterGate {
               const http::Router& router);
 
  private:
+  [[nodiscard]] bool serves_clients_of(std::string_view clients_id) const;
   /// Empty also while this agent waits for its log.
   std::optional<http::Response> objection(std::string_view clients_id);
 
   ReadLog read_log_;
+  ReadOthers read_others_;
   std::optional<LifeId> log_;
   std::string id_;  // the text of log_
 };

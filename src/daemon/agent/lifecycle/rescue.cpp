@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/cluster_id.hpp"
 #include "daemon/agent/api/agreement_json.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "embedded/runtime/agreement/stopped_log.hpp"
@@ -28,6 +29,19 @@ AgreedFacts facts_of(const runtime::BackupHead& head, const registry::Registry& 
     facts.clients += group.size();
   }
   return facts;
+}
+
+/// Two synchronised clocks differ by less, and a repeated recovery may be ahead by a few seconds.
+constexpr std::chrono::seconds clock_tolerance{5};
+
+/// Tokens start from the clock, so one that is behind the data would issue them again.
+std::optional<Error> clock_error(std::chrono::seconds written, std::uint64_t token_floor) {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  if (token_floor != 0 || written <= now + clock_tolerance) return std::nullopt;
+  return Error{ErrorCode::not_allowed,
+               "this machine's clock is earlier than the data, so fencing tokens could fall: set "
+               "the clock, or give the highest token so far as --token-floor. Nothing was changed",
+               {}};
 }
 
 }  // namespace
@@ -73,6 +87,9 @@ std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& fi
                                                  std::uint64_t token_floor) {
   const auto backup = runtime::read_backup(file);
   if (!backup) return std::unexpected(backup.error());
+  if (auto error = clock_error(backup->head.taken, token_floor)) {
+    return std::unexpected(std::move(*error));
+  }
   const std::string& name = cluster.empty() ? backup->head.cluster : cluster;
   const auto running = runtime::running_members(backup->registry, name, keys, others_timeout);
   // With a key, members of the backup's own cluster answer to its name only. They are not in the
@@ -86,7 +103,7 @@ std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& fi
     return std::unexpected(Error{ErrorCode::not_allowed,
                                  "members of cluster '" + name + "' are running, such as " +
                                      running->front() +
-                                     ", and the restored log would replace theirs: stop all agents "
+                                     ", and each job would run in both clusters: stop all agents "
                                      "first, or choose another --cluster",
                                  {}});
   }
@@ -124,6 +141,10 @@ std::string Survivor::member() const {
 std::uint64_t Survivor::last_entry() const {
   return consensus::raft::number(impl_->log.last().index);
 }
+bool Survivor::has_forked() const {
+  return impl_->log.has_forked();
+}
+
 bool Survivor::votes() const {
   return impl_->log.votes() && !impl_->log.is_clone();
 }
@@ -141,6 +162,10 @@ std::expected<std::vector<Survivor::OtherVoter>, Error> Survivor::find_others(
 }
 
 std::expected<std::filesystem::path, Error> Survivor::go_on_alone(std::uint64_t token_floor) {
+  if (auto error = clock_error(std::chrono::seconds(cluster_founding_seconds(impl_->log.log())),
+                               token_floor)) {
+    return std::unexpected(std::move(*error));
+  }
   return impl_->log.go_on_alone(runtime::time_above(token_floor));
 }
 

@@ -59,6 +59,7 @@ class Survivor {
   [[nodiscard]] std::string member() const;
   [[nodiscard]] std::uint64_t last_entry() const;
   [[nodiscard]] bool votes() const;
+  [[nodiscard]] bool has_forked() const;
 
   struct OtherVoter {
     std::string name;

@@ -140,7 +140,8 @@ class RunningAgent {
   std::atomic<bool> is_whole_cluster_ = false;
   Metrics metrics_;
   http::Guard::OwnNames own_names_;
-  ClusterGate cluster_gate_{[this] { return monitor_.log(); }};
+  ClusterGate cluster_gate_{[this] { return monitor_.log(); },
+                            [this] { return agent_.status().other_clusters; }};
   std::optional<http::Router> router_;
   std::optional<TokenGate> gate_;
   std::optional<SignIn> sign_in_;

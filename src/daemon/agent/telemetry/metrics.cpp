@@ -118,6 +118,14 @@ void write_traffic(MetricsText& out, const Status& status) {
   out.family("streams_refused_total", Type::counter, "Streams that were refused, by reason.")
       .sample(number(status.streams_not_allowed), {{"reason", "address"}})
       .sample(number(status.streams_refused), {{"reason", "other"}});
+  auto& others =
+      out.family("other_cluster", Type::gauge,
+                 "1 for each cluster with the same name that was met in the last minute.");
+  for (const OtherCluster& other : status.other_clusters) {
+    others.sample(
+        1,
+        {{"id", other.id}, {"member", other.member}, {"copy", other.is_copy ? "true" : "false"}});
+  }
   out.family("waiting", Type::gauge, "Items waiting to be sent or answered, by kind.")
       .sample(number(status.waiting.updates), {{"kind", "updates"}})
       .sample(number(status.waiting.facts), {{"kind", "facts"}})

@@ -43,6 +43,7 @@ std::expected<void, Error> AgreementLoop::open(OpenEngine open_engine) {
   if (!engine) return std::unexpected(std::move(engine).error());
   open_engine_ = std::move(open_engine);
   engine_ = std::move(*engine);
+  stored_log_ = engine_->standing().followed_log;
   board_.set_status(engine_->status(), io::current_instant());
   // Before anything else that the thread will find.
   boost::asio::post(room_->io, [this] {

@@ -99,6 +99,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
       boost::asio::io_context&, LogHost&, const std::vector<consensus::EndedLog>& ended)>;
   /// Errors: the engine's; then nothing was started.
   std::expected<void, Error> open(OpenEngine open_engine);
+  /// Between open() and start(): the log that the data directory has; nobody: none.
+  [[nodiscard]] const consensus::LogId& stored_log() const { return stored_log_; }
   void start(NodeHooks hooks);
   /// Stops the loop and fails pending requests. Waits until the data directory is released, except
   /// on the agreement's own thread, where it stops after the callback.
@@ -333,6 +335,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   CopyBudget copy_budget_;
   std::unique_ptr<LogEngine> engine_;
   AgreementSetup setup_;
+  consensus::LogId stored_log_;
   OpenEngine open_engine_;
   std::vector<consensus::EndedLog> ended_;
   bool is_between_logs_ = false;

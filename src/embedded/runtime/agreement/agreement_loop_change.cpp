@@ -4,6 +4,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "base/cluster_id.hpp"
 #include "embedded/runtime/agreement/agreement_loop.hpp"
 #include "embedded/runtime/agreement/left_log.hpp"
 #include "embedded/runtime/storage/backup.hpp"
@@ -11,8 +12,8 @@
 #include "system/io/process/exceptions.hpp"
 #include "system/io/process/random_seed.hpp"
 
-/// The log that this member took part in has given way to another: what was agreed in it goes into
-/// a file, and the member begins anew with an empty registry, as a voter that nobody knows yet.
+/// This member goes over to another cluster (consensus::ClusterChange): its copy of the old log
+/// goes into a file, and it begins anew with an empty registry, as a voter that nobody knows yet.
 namespace rollcall::runtime {
 namespace {
 
@@ -75,18 +76,21 @@ void AgreementLoop::put_aside(const consensus::Ended& ended,
                         [ended, left](AgreementLoop& loop) { loop.put_aside(ended, left); });
     }
     if (!earlier->empty()) ended_ = std::move(*earlier);
-    where = "the contents of the old log are in " +
-            given_up_file(setup_.directory, left->log).string() +
-            " ('rollcall backup --show' lists it)";
+    const std::filesystem::path file = given_up_file(setup_.directory, left->log);
+    std::error_code ignored;
+    where = std::filesystem::exists(file, ignored)
+                ? "the contents of the old log are in " + file.string() +
+                      " ('rollcall backup --show' lists it)"
+                : "it had no copy of the old log";
   }
   const std::string from = to_text(ended.what.log);
   const std::string to = to_text(ended.what.successor);
-  warn((ended.is_decided
-            ? "two Raft logs met: this member left " + from + " for " + to + ", which continues; "
-            : "no other member has the Raft log " + from + " any more: this member follows " + to +
-                  ", which the others have; ") +
+  warn("this member leaves the cluster " + from + " for " + to +
+       (are_related(ended.what.log, ended.what.successor)
+            ? ", which was restored or recovered from it; "
+            : ", because no client has used it; ") +
        where);
-  if (ended.is_decided) ended_.push_back(ended.what);
+  ended_.push_back(ended.what);
   open_next_log();
 }
 

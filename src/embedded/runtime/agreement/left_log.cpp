@@ -59,7 +59,7 @@ std::expected<std::vector<consensus::EndedLog>, Error> put_log_aside(
   const std::filesystem::path file = given_up_file(directory, left.log);
   const auto saved = read_backup(file);
   const std::uint64_t farthest = std::max(disk.index, left.index);
-  if (!saved || saved->registry.index() < farthest) {
+  if ((saved ? saved->registry.index() : 0) < farthest) {
     const auto written =
         io::write_durably(file, disk.index > left.index ? disk.backup : left.backup);
     if (!written) return std::unexpected(written.error());

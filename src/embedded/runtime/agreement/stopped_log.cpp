@@ -8,7 +8,7 @@
 
 #include "base/schema/errors.hpp"
 #include "embedded/runtime/agreement/vote_probe.hpp"
-#include "protocol/consensus/replica/log_rank.hpp"
+#include "protocol/consensus/replica/log_id.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/marks.hpp"
@@ -23,14 +23,22 @@ namespace {
 constexpr std::size_t asked_max = 32;
 constexpr std::uint64_t snapshot_piece_bytes = std::uint64_t{256} << 10U;
 
-consensus::LogId draw_log(raft::VoterId voter, std::chrono::seconds since_1970) {
-  return consensus::new_log_id(voter, static_cast<std::uint64_t>(since_1970.count()),
-                               random_seed());
+/// `earlier` is nobody for a cluster with a new name, which is not related to the original.
+consensus::LogId draw_log(const consensus::LogId& earlier, raft::VoterId voter,
+                          std::chrono::seconds since_1970) {
+  const auto seconds = static_cast<std::uint64_t>(since_1970.count());
+  return earlier.is_nobody() ? consensus::new_log_id(voter, seconds, random_seed())
+                             : consensus::next_log_id(earlier, voter, seconds);
 }
 
-/// That the numbers of `lost` are not given again, as a command.
+/// That the numbers of `lost` are not given again, as a command. Two copies that are made in the
+/// same second do not get the same numbers either.
 registry::Renumber renumber_after(const consensus::LogId& lost, std::chrono::seconds since_1970) {
-  return {.floor = registry::renumber_floor(since_1970), .log = lost, .is_led = false};
+  const std::uint64_t apart = random_seed() % (registry::renumber_step / 2);
+  return {
+      .floor = std::min(registry::renumber_floor(since_1970) + apart, registry::renumber_floor_max),
+      .log = lost,
+      .is_led = false};
 }
 
 std::vector<Address> addresses_of(const registry::Registry& registry, const std::string& name,
@@ -128,9 +136,6 @@ std::expected<std::filesystem::path, Error> StoppedLog::go_on_alone(
   alone.voters = {self};
   alone.learners = {};
   alone.names = {{self, member()}};
-  alone.recoveries =
-      static_cast<std::uint8_t>(std::min(whole_.membership.recoveries + 1, UINT8_MAX));
-  alone.successor = {};
   const raft::Term term = raft::next(std::max(whole_.hard.term, whole_.last.term));
   raft::Store store{.id = {},
                     .hard = {.term = term, .voted_for = self},
@@ -150,15 +155,10 @@ std::expected<std::filesystem::path, Error> StoppedLog::go_on_alone(
                              .payload = command});
   }
   const std::vector<RaftWrite> writes = {std::move(store),
-                                         consensus::KeepLog{draw_log(self, since_1970)}};
+                                         consensus::KeepLog{draw_log(old, self, since_1970)}};
   if (auto written = raft_store_.write(writes); !written) return std::unexpected(written.error());
   if (auto kept = store_.save_log(log()); !kept) return std::unexpected(kept.error());
   if (auto kept = store_.save_clone(false); !kept) return std::unexpected(kept.error());
-  // Who comes back with the old log is told, also where it is alone and could never end it.
-  auto ended = raft_store_.ended();
-  if (!ended) return std::unexpected(ended.error());
-  ended->push_back({.log = old, .successor = log()});
-  if (auto kept = raft_store_.keep_ended(*ended); !kept) return std::unexpected(kept.error());
   return before;
 }
 
@@ -212,18 +212,12 @@ std::expected<void, Error> restore_log(const Backup& backup, const std::filesyst
   const raft::Position last = {.term = raft::Term{registry->term()},
                                .index = raft::Index{registry->index()}};
   const ByteVector snapshot = registry->snapshot();
-  const raft::SnapshotMeta meta{.last = last,
-                                .membership = {.voters = {self},
-                                               .learners = {},
-                                               .seats = 1,
-                                               .names = {},
-                                               .most = 1,
-                                               // An operator's word, as after recover.
-                                               .recoveries = 1,
-                                               .inherited = last.index,
-                                               .successor = {}},
-                                .size = snapshot.size()};
-  std::vector<RaftWrite> writes = {consensus::KeepLog{draw_log(self, since_1970)},
+  const raft::SnapshotMeta meta{
+      .last = last,
+      .membership = {.voters = {self}, .learners = {}, .seats = 1, .names = {}},
+      .size = snapshot.size()};
+  const consensus::LogId earlier = cluster == backup.head.cluster ? backup.head.log : LifeId{};
+  std::vector<RaftWrite> writes = {consensus::KeepLog{draw_log(earlier, self, since_1970)},
                                    raft::Store{.id = {},
                                                .hard = {.term = last.term, .voted_for = self},
                                                .install = std::nullopt,

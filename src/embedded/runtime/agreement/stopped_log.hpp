@@ -38,6 +38,8 @@ class StoppedLog {
   [[nodiscard]] raft::Position last() const { return whole_.last; }
   /// As all entries make it.
   [[nodiscard]] const registry::Registry& registry() const { return whole_.registry; }
+  /// The agent has stored evidence that the log has two histories.
+  [[nodiscard]] bool has_forked() const { return static_cast<bool>(raft_store_.fork()); }
   [[nodiscard]] bool votes() const { return whole_.membership.is_voter(raft_store_.voter()); }
 
   [[nodiscard]] bool is_clone() const { return store_.is_clone(); }

@@ -78,7 +78,7 @@ void VotersLogDisk::keep(const consensus::KeepLog& keep) {
 }
 
 void VotersLogDisk::keep_pending() {
-  if (!std::exchange(is_keeping_, true)) submit(*log_to_keep_, KeptLog{log_to_keep_->log});
+  if (!std::exchange(is_keeping_, true)) submit(*log_to_keep_, KeptLog{*log_to_keep_});
 }
 
 /// Of no use, and harm, on a disk that does not know of which log it is.
@@ -122,7 +122,8 @@ void VotersLogDisk::settle(const Purpose& purpose, bool is_done) {
     if (refused_pages_.size() > refused_pages_max) refused_pages_.pop_front();
   } else if (const auto* const kept = std::get_if<KeptLog>(&purpose)) {
     is_keeping_ = false;
-    if (is_done && kept->log == log_to_keep_->log) log_to_keep_.reset();
+    if (is_done && kept->what == *log_to_keep_) log_to_keep_.reset();
+    if (is_done && log_to_keep_) keep_pending();
     auto held = std::exchange(held_store_, std::nullopt);
     if (!held) return;
     if (is_done) return store(std::move(*held));

@@ -92,7 +92,7 @@ class VotersLogDisk {
 
  private:
   struct KeptLog {
-    consensus::LogId log;
+    consensus::KeepLog what;
   };
   struct PieceSaved {};
   using Purpose = std::variant<KeptLog, Stored, ChunkStored, PieceSaved, registry::HistoryPage>;

@@ -53,7 +53,7 @@ std::expected<OpenedDirectory, Error> open_raft_store(const VotersLogSetup& setu
   if (!ended) return without_a_vote(ended.error());
   OpenedDirectory opened;
   opened.ended = std::move(*ended);
-  opened.stored = {.log = store->log(), .raft = std::move(*loaded)};
+  opened.stored = {.log = store->log(), .raft = std::move(*loaded), .fork = store->fork()};
   opened.store = std::move(*store);
   return opened;
 }
@@ -64,8 +64,7 @@ std::expected<consensus::Replica, consensus::raft::RestoreError> make_replica(
       setup.config, {.voter = opened.store ? opened.store->voter() : raft::VoterId::nobody,
                      .stored_log = opened.stored.log,
                      .kept_log = setup.kept_log,
-                     .ended = opened.ended,
-                     .has_left_a_log = !setup.ended.empty()});
+                     .ended = opened.store ? opened.ended : setup.ended});
   return consensus::Replica::create(config, std::move(opened.stored), io::current_instant());
 }
 

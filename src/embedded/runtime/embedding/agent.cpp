@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/cluster_id.hpp"
 #include "base/ids.hpp"
 #include "base/letters.hpp"
 #include "base/phrases.hpp"
@@ -342,6 +343,15 @@ Status Agent::status() const {
 #define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
   ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
 #undef ROLLCALL_COPY_COUNTER
+  if (!numbers.cluster.is_nobody()) status.cluster_id = to_text(numbers.cluster);
+  for (const gossip::OtherCluster& other : numbers.other_clusters) {
+    status.other_clusters.push_back(
+        {.id = other.claim.id.is_nobody() ? "" : to_text(other.claim.id),
+         .member = other.member,
+         .address = to_text(other.address),
+         .is_copy = are_related(other.claim.id, numbers.cluster)});
+  }
+  status.seeds_disagree = numbers.do_seeds_disagree;
   return status;
 }
 

@@ -29,6 +29,8 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.config.begins_alone = agreement.is_introducer || (agreement.bootstrap_expect == 0 &&
                                                           agreement.vote != VotePolicy::never &&
                                                           Store::may_found(options.data_dir));
+  setup.config.is_lasting = !agreement.is_introducer;
+  setup.config.votes_from_memory = options.data_dir.empty();
   setup.config.begin_silence = agreement.begin_after;
   setup.config.waits_for_seeds =
       agreement.wait_for_seeds && agreement.begin_after == AgreementOptions().begin_after;
@@ -71,6 +73,7 @@ OpenedEngine open_etcd(const Options& options, boost::asio::io_context& io, LogH
   config->cluster_name = options.cluster;
   config->cluster = agreed_cluster_id(options.cluster);
   config->seed = random_seed();
+  config->is_lasting = !options.agreement.is_introducer;
   return make_etcd_log(*config, io, host);
 }
 

@@ -149,6 +149,7 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
                                           setup.keys, setup.member.identity);
     if (!opened) return std::unexpected(opened.error());
     agreement = std::move(*opened);
+    setup.member.saved_log = agreement->stored_log();
   }
 
   auto loop = checked->options.loop ? checked->options.loop : std::make_shared<Loop>();

@@ -497,6 +497,7 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
       update.name = name;
       update.life = {1, {i + 1, 1}};
       update.address = nobody;
+      update.has_tags = true;
       if (writer.add(update)) continue;
       ::sendto(fd.get(), writer.bytes().data(), writer.size(), 0, to.data(), to.size);
       writer.begin(stranger);

@@ -42,6 +42,10 @@ inline std::expected<void, Error> founding_result(consensus::Founding step) {
       return refused(
           "this member has 'vote: never' or cannot use its raft.db; found the cluster at a member "
           "that can vote");
+    case has_no_disk:
+      return refused(
+          "this member has no data directory, so a restart would lose all groups; start it with "
+          "--data-dir, or with --is-introducer for a trial");
     case not_needed:
       return refused("etcd keeps this cluster's groups, so there is no Raft log to create");
     case adding_voters:

@@ -29,6 +29,8 @@ struct EtcdConfig {
   LifeId cluster;
   /// Of what is drawn: the log's id, claims, delays.
   std::uint64_t seed = 0;
+  /// A new log starts its fencing tokens from the clock, and not at 1.
+  bool is_lasting = false;
 
   std::vector<HostPort> servers;
   bool has_tls = false;

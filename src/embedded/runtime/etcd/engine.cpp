@@ -254,6 +254,10 @@ void EtcdLog::on_leader(const std::optional<Leader>& leader) {
 void EtcdLog::lead(std::uint64_t term) {
   term_ = term;
   appender_.lead({.term = term, .log_begun_at = follower_.begun_at()}, follower_.applied() + 1);
+  if (config_.is_lasting && follower_.applied() == 0) {
+    const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
+    appender_.propose({.token = {}, .command = registry::first_command(since_1970)});
+  }
   snapshotter_.lead(term);
   snapshotter_.consider();
 }

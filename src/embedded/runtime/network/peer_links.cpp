@@ -366,6 +366,7 @@ void PeerLinks::sweep() {
 
 void PeerLinks::on_frame_bytes(const Link& link, Bytes bytes) {
   auto frame = consensus::decode_frame(bytes);
+  if (!frame && frame.error() == consensus::FrameError::retired) return;
   Peer& peer = peer_of(link.peer());
   if (!frame) {
     ++counters_.frames_malformed;

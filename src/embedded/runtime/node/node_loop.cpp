@@ -283,7 +283,10 @@ void NodeLoop::publish_numbers() {
                                   .probe_interval = node().probe_interval(),
                                   .has_checked_services = member_.has_checked_services(),
                                   .paused_time = node().paused_time(),
-                                  .services = member_.service_usage()});
+                                  .services = member_.service_usage(),
+                                  .cluster = member_.cluster().id,
+                                  .other_clusters = member_.other_clusters(),
+                                  .do_seeds_disagree = node().do_seeds_disagree()});
 }
 
 /// Readers see it with the next publish().

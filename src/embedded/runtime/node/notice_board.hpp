@@ -11,6 +11,7 @@
 #include "embedded/runtime/network/health_checks.hpp"
 #include "embedded/runtime/node/event_log.hpp"
 #include "embedded/runtime/node/message_tally.hpp"
+#include "protocol/gossip/membership/lineage.hpp"
 #include "protocol/gossip/node.hpp"
 #include "protocol/member/log/incident.hpp"
 #include "protocol/member/services/service_usage.hpp"
@@ -40,6 +41,9 @@ struct StatusNumbers {
   bool has_checked_services = false;
   Duration paused_time{};
   member::ServiceUsage services = {};
+  LifeId cluster = {};
+  std::vector<gossip::OtherCluster> other_clusters = {};
+  bool do_seeds_disagree = false;
 };
 
 /// Everything that readers see of a running member: who is there, how it goes, what it is tuned

@@ -188,6 +188,18 @@ Bytes DatabaseRow::bytes(int column) const {
   return {static_cast<const std::byte*>(data), size};
 }
 
+/// The files may hold secrets, such as the URL of a check. SQLite gives new files beside the
+/// database its mode. A file system without modes is no reason not to start.
+void Database::hide_from_others(const std::filesystem::path& path) {
+  using std::filesystem::perms;
+  if (path == ":memory:") return;
+  for (const char* const suffix : {"", "-wal", "-shm"}) {
+    std::error_code ignored;
+    std::filesystem::permissions(path.string() + suffix, perms::others_all | perms::group_write,
+                                 std::filesystem::perm_options::remove, ignored);
+  }
+}
+
 std::expected<Database, Error> Database::open(const std::filesystem::path& path,
                                               const FileAdvice& advice) {
   if (auto done = check_damage_mark(path, advice); !done) return std::unexpected(done.error());
@@ -202,6 +214,7 @@ std::expected<Database, Error> Database::open(const std::filesystem::path& path,
       nullptr);
   database.database_.reset(raw);
   if (code != SQLITE_OK) return database.last_error();
+  hide_from_others(path);
   sqlite3_wal_hook(raw, after_commit, database.wal_frames_max_.get());
   if (auto done = database.run(setup); !done) {
     return std::unexpected(persist_damage(path, done.error()));

@@ -106,6 +106,7 @@ class Database {
   [[nodiscard]] int changes() const { return sqlite3_changes(database_.get()); }
 
  private:
+  static void hide_from_others(const std::filesystem::path& path);
   struct Close {
     void operator()(sqlite3* database) const { sqlite3_close_v2(database); }
   };

@@ -32,6 +32,13 @@ std::size_t bytes_in(const consensus::KeepLog&) {
   return stored_entry_bytes;
 }
 
+std::string fork_text(const consensus::Reason& fork) {
+  if (!fork) return {};
+  using Kind = consensus::Reason::Kind;
+  if (fork.kind == Kind::fork_reported) return "reported " + fork.subject;
+  return (fork.kind == Kind::second_leader ? "leader " : "entries ") + fork.subject;
+}
+
 }  // namespace
 
 std::size_t bytes_of(const RaftWrite& write) {
@@ -152,6 +159,10 @@ RaftStore::Done RaftStore::perform(const SaveSnapshotPiece& piece) {
 
 RaftStore::Done RaftStore::perform(const consensus::KeepLog& keep) {
   now_.log = keep.log;
+  if (keep.fork || now_.fork) {
+    now_.fork = {keep.fork.kind, keep.fork.subject};
+    if (Done done = database_.set_fact("fork", fork_text(now_.fork)); !done) return done;
+  }
   return set_checked_fact("log", to_text(keep.log));
 }
 

@@ -67,6 +67,8 @@ class RaftStore {
   [[nodiscard]] raft::VoterId voter() const { return voter_; }
   /// Which log this is a replica of; nobody: of none yet.
   [[nodiscard]] const consensus::LogId& log() const { return now_.log; }
+  /// As consensus::ReplicaStored::fork.
+  [[nodiscard]] const consensus::Reason& fork() const { return now_.fork; }
   /// Logs that gave way to others while this member took part in them, the latest last; at most
   /// ended_max are kept.
   static constexpr std::size_t ended_max = 16;
@@ -118,6 +120,7 @@ class RaftStore {
   /// What the disk has, or will have with the commit in the making.
   struct Mirror {
     consensus::LogId log;
+    consensus::Reason fork = {};
     raft::HardState hard;
     raft::Index keep_from{};
     raft::Index last{};  // of the log; the snapshot's end if that is empty

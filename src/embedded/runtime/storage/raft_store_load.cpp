@@ -285,6 +285,14 @@ RaftStore::Done RaftStore::read_log() {
   if (!*text) return {};
   now_.log = parse_life_id(**text).value_or(consensus::LogId{});
   if (now_.log.is_nobody()) return damaged("the id of the Raft log cannot be read");
+  const auto fork = database_.fact("fork");
+  if (!fork) return std::unexpected(fork.error());
+  if (const std::string evidence = fork->value_or(""); !evidence.empty()) {
+    using Kind = consensus::Reason::Kind;
+    now_.fork = {Kind::history_contradicted, evidence.substr(evidence.find(' ') + 1)};
+    if (evidence.starts_with("leader ")) now_.fork.kind = Kind::second_leader;
+    if (evidence.starts_with("reported ")) now_.fork.kind = Kind::fork_reported;
+  }
   return {};
 }
 

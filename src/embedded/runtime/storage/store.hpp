@@ -78,7 +78,7 @@ class Store {
 
   /// member::PersistClone.
   [[nodiscard]] bool is_clone() const { return is_clone_; }
-  /// gossip::Lineage::encoded(); empty: none.
+  /// gossip::Lineage::text(); empty: none.
   [[nodiscard]] const std::string& lineage() const { return lineage_; }
   /// The log that this directory last took part in; `nobody` if there was none. If this is set but
   /// there is no log, the log (raft.db) was lost.

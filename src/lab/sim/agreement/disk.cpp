@@ -9,6 +9,7 @@ namespace rollcall::sim::agreement {
 consensus::ReplicaStored VirtualDisk::stored() const {
   consensus::ReplicaStored stored;
   stored.log = log_;
+  stored.fork = fork_;
   stored.raft.hard = hard_;
   stored.raft.snapshot = snapshot_;
   for (const auto& [index, entry] : entries_) stored.raft.entries.push_back(entry);

@@ -81,7 +81,10 @@ class VirtualDisk {
 
  private:
   void perform(const DiskWrite& write);
-  void perform(const consensus::KeepLog& keep) { log_ = keep.log; }
+  void perform(const consensus::KeepLog& keep) {
+    log_ = keep.log;
+    fork_ = keep.fork;
+  }
   void perform(const raft::Store& store);
   void perform(const raft::StoreChunk& chunk);
   void perform(const SaveSnapshot& save);
@@ -89,6 +92,7 @@ class VirtualDisk {
 
   raft::VoterId voter_;
   consensus::LogId log_;
+  consensus::Reason fork_;
   raft::HardState hard_;
   std::map<raft::Index, raft::Entry> entries_;
   std::optional<raft::SnapshotMeta> snapshot_;

@@ -26,9 +26,11 @@ struct LifeResult {
 /// the last event, and where a write is not answered within 5 s of the loss of one member.
 [[nodiscard]] LifeResult run_ordinary_life(std::uint64_t seed, Duration lasts);
 
-/// A founder comes back without its disk and reaches nobody, so it begins a second log; clients use
-/// both. Then the two meet. Nothing is in the answer if one log goes on, with all that it had, and
-/// no number of a view that either gave is given again.
-[[nodiscard]] std::string run_meeting(std::uint64_t seed);
+/// Two clusters with one name and key, and restored or recovered copies, on one network. Addresses
+/// are reused, hosts share names, and operators give wrong seeds, while clients write everywhere.
+///
+/// The answer is empty if no acknowledged write is lost, no member lists one of another cluster,
+/// and none changes its cluster, except that one without a vote may follow a copy.
+[[nodiscard]] std::string run_neighbours(std::uint64_t seed);
 
 }  // namespace rollcall::sim::agreement

@@ -93,7 +93,8 @@ void LogProcess::advertise() {
                                setup_.votes_from_memory),
       setup_.agreement, replica_.log(), agreement_);
   if (setup_.defect == Defect::old_release) {
-    now.applies_version_5 = now.applies_version_6 = now.cannot_apply = false;
+    now.applies_version_5 = now.applies_version_6 = now.applies_version_7 = now.cannot_apply =
+        false;
   }
   if (std::exchange(advertised_, now) != now) around_.command(now);
 }
@@ -114,8 +115,6 @@ void LogProcess::give_events() {
       around_.observers.tell(&Observer::on_restored, around_.run, *restored);
     } else if (const auto* const leadership = std::get_if<consensus::Leadership>(&event)) {
       around_.observers.tell(&Observer::on_leadership, around_.run, *leadership);
-    } else if (const auto* const met = std::get_if<consensus::MetLog>(&event)) {
-      met_logs_.insert(met->log);
     } else if (const auto* const ended = std::get_if<consensus::Ended>(&event)) {
       around_.on_ended(*ended);
       continue;

@@ -126,9 +126,6 @@ class LogProcess {
   [[nodiscard]] const member::AgreementFront& front() const { return front_; }
   [[nodiscard]] const std::set<registry::LeaseName>& checks() const { return checks_; }
 
-  /// The other logs whose members it was told of as the leader.
-  [[nodiscard]] const std::set<consensus::LogId>& met_logs() const { return met_logs_; }
-
  private:
   enum class From : std::uint8_t { world, client };
   using Input = std::function<void()>;
@@ -210,7 +207,6 @@ class LogProcess {
   member::Incidents incidents_;
   std::optional<member::Advertisement> advertised_;
   std::set<registry::LeaseName> checks_;
-  std::set<consensus::LogId> met_logs_;
   std::vector<std::string> warnings_;
 
   Waiting<registry::Result> writes_;

@@ -42,7 +42,6 @@ struct WholeProcess {
   std::unique_ptr<LogProcess> log = nullptr;
   /// member::LogDirectory's.
   consensus::LogId kept_log = {};
-  bool has_left_a_log = false;
   /// As the member published them last.
   consensus::Peers peers = {};
   /// The members that its agreement is falsely told have failed, and until when.
@@ -63,6 +62,7 @@ struct MachineOptions {
   Duration begin_silence{};
   bool waits_for_seeds = false;
   std::uint16_t bootstrap_expect = 0;
+  bool is_lasting = false;  // Checkers expect views that start at 1
   bool never_votes = false;
   bool is_preferred = false;
   std::string zone = {};

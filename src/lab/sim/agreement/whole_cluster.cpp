@@ -7,6 +7,7 @@
 #include "base/check.hpp"
 #include "base/samples.hpp"
 #include "lab/sim/match.hpp"
+#include "protocol/consensus/replica/log_id.hpp"
 #include "protocol/member/readiness.hpp"
 
 namespace rollcall::sim::agreement {
@@ -117,6 +118,11 @@ void WholeCluster::complete(HostId host, member::Setup& setup) {
   setup.may_be_first = machine.options.begins_alone || machine.options.bootstrap_expect > 0;
   setup.has_directory = machine.options.has_directory;
   setup.saved_lineage = directory.lineage;
+  const consensus::ReplicaStored stored = directory.raft_db.stored();
+  const bool was_interrupted =
+      stored.raft.entries.empty() && !stored.raft.snapshot &&
+      stored.log.low == consensus::log_mark(directory.raft_db.voter(), stored.log.high);
+  if (!was_interrupted) setup.saved_log = stored.log;
   setup.saved_peers = directory.peers;
   setup.saved_settings = directory.settings;
   setup.saved_services = directory.services;
@@ -237,6 +243,8 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   config.begin_silence = own.options.begin_silence;
   config.waits_for_seeds = own.options.waits_for_seeds;
   config.bootstrap_expect = own.options.bootstrap_expect;
+  config.is_lasting = own.options.is_lasting;
+  config.votes_from_memory = !own.options.has_directory;
   config.never_votes = own.options.never_votes;
   config.is_preferred = own.options.is_preferred;
   config.unix_seconds =
@@ -250,8 +258,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   setup.directory = {.voter = own.directory.raft_db.voter(),
                      .stored_log = own.directory.raft_db.log(),
                      .kept_log = own.process->kept_log,
-                     .ended = own.directory.ended,
-                     .has_left_a_log = own.process->has_left_a_log};
+                     .ended = own.directory.ended};
   setup.agreement.self = name(member);
   setup.agreement.avoids_leading = own.options.never_votes;
   setup.agreement.cluster = cluster_;
@@ -296,11 +303,10 @@ void WholeCluster::end_log(std::size_t member) {
 
 /// The process stays, and comes to the other log as a new voter.
 void WholeCluster::leave_log(std::size_t member, const consensus::Ended& ended) {
-  in_process(member, thread_hop, [this, member, ended](WholeProcess& process) {
+  in_process(member, thread_hop, [this, member, ended](WholeProcess&) {
     end_log(member);
     replace_raft_db(member);
-    if (ended.is_decided) machines_[member].directory.ended.push_back(ended.what);
-    process.has_left_a_log = !machine(member).directory.ended.empty();
+    machines_[member].directory.ended.push_back(ended.what);
     start_log(member);
     give_peers(member);
   });
@@ -332,7 +338,15 @@ void WholeCluster::give_peers(std::size_t member) {
 }
 
 void WholeCluster::send(std::size_t member, const std::string& to, ByteVector frame) {
-  const auto target = find(to);
+  // Members of two clusters may have one name.
+  const consensus::Peer* const listed = machine(member).process->peers.find(to);
+  const auto address = listed == nullptr ? std::nullopt : parse_address(listed->address);
+  auto target = find(to);
+  for (std::size_t other = target.value_or(size()) + 1; other < size(); ++other) {
+    if (name(other) == to && (target == member || world_.address(host(other)) == address)) {
+      target = other;
+    }
+  }
   if (target && *target != member) {
     return links_.send(host(member), host(*target), std::move(frame));
   }

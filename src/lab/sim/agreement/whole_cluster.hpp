@@ -150,6 +150,9 @@ class WholeCluster final : private Machines {
   void restart(std::size_t member, const DataDirectory& copy);
   /// With a program that cannot apply the log. Later starts keep it, until heal().
   void restart(std::size_t member, Defect defect);
+  /// As `rollcall recover` or `restore` does: the member starts as the only voter of a new log,
+  /// with all that is on this disk.
+  void recover(std::size_t member, VirtualDisk disk);
   /// As with SIGTERM: hands over what it leads, leaves, and ends. Or as with `rollcall leave`.
   void leave(std::size_t member, consensus::Departure departure = consensus::Departure::stop);
   void pause(std::size_t member);

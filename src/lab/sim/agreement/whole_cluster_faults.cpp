@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lab/sim/agreement/whole_cluster.hpp"
+#include "protocol/consensus/replica/log_id.hpp"
 
 /// What happens to whole members from outside.
 namespace rollcall::sim::agreement {
@@ -66,6 +67,35 @@ void WholeCluster::restart(std::size_t member, const DataDirectory& copy) {
 void WholeCluster::restart(std::size_t member, Defect defect) {
   machines_[member].defect = defect;
   restart(member);
+}
+
+void WholeCluster::recover(std::size_t member, VirtualDisk disk) {
+  crash(member);
+  disk.crash(prng_);
+  const consensus::ReplicaStored stored = disk.stored();
+  const raft::Index last = stored.raft.entries.empty() ? stored.raft.snapshot.value().last.index
+                                                       : stored.raft.entries.back().index;
+  const raft::Term term = raft::next(stored.raft.hard.term);
+  const raft::Membership alone{.voters = {disk.voter()},
+                               .learners = {},
+                               .seats = 1,
+                               .names = {{disk.voter(), name(member)}}};
+  disk.put(raft::Store{.id = {},
+                       .hard = {.term = term, .voted_for = disk.voter()},
+                       .install = std::nullopt,
+                       .keep_from = {},
+                       .from = raft::next(last),
+                       .entries = {{.index = raft::next(last),
+                                    .term = term,
+                                    .kind = raft::EntryKind::membership,
+                                    .payload = raft::encode(alone)}}});
+  const auto seconds = world_.wall_clock(host(member)).time_since_epoch() / 1s;
+  disk.put(consensus::KeepLog{
+      consensus::next_log_id(stored.log, disk.voter(), static_cast<std::uint64_t>(seconds))});
+  while (!disk.is_idle()) ROLLCALL_CHECK(disk.end_write(prng_).is_stored);
+  machines_[member].directory.log = disk.log();
+  machines_[member].directory.raft_db = std::move(disk);
+  start(member);
 }
 
 void WholeCluster::leave(std::size_t member, consensus::Departure departure) {

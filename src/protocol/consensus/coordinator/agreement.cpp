@@ -68,7 +68,6 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
       reports_(config),
       keeper_(config),
       checks_(config.self),
-      numbers_(config),
       archive_(config),
       shards_(config),
       marks_(config) {
@@ -240,7 +239,6 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
   reads_.on_deadline(moment);
   heartbeats_.on_deadline(evictions_.keeper(), moment);
   evictions_.on_deadline(moment);
-  numbers_.on_deadline(moment);
   archive_.on_deadline(moment);
   shards_.on_deadline(moment);
   marks_.on_deadline(moment);
@@ -255,8 +253,8 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
 Instant Agreement::State::next_deadline() const {
   return std::min({requests_.next_deadline(), reads_.next_deadline(), heartbeats_.next_deadline(),
                    evictions_.next_deadline(now_), picture_.next_deadline(),
-                   reports_.next_deadline(), keeper_.next_deadline(), numbers_.next_deadline(),
-                   archive_.next_deadline(), shards_.next_deadline(), marks_.next_deadline(now_)});
+                   reports_.next_deadline(), keeper_.next_deadline(), archive_.next_deadline(),
+                   shards_.next_deadline(), marks_.next_deadline(now_)});
 }
 
 std::string Agreement::State::trouble() const {

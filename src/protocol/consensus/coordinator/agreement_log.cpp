@@ -43,7 +43,6 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   const auto request = registry::peek_request(committed.command);
   if (request && request->client.is_nobody()) {
     evictions_.on_committed(committed.command);
-    numbers_.on_committed(committed.command);
     shards_.on_committed(committed.command, moment);
     marks_.on_committed(committed.command);
     keeper_.on_committed(committed.command, picture_, moment);
@@ -144,8 +143,6 @@ void Agreement::State::on(const ProposalRefused& refused, AgreementEffects& effe
       return evictions_.on_refused(refused, moment);
     case ProposalOwner::cluster:
       return keeper_.on_refused(refused, moment);
-    case ProposalOwner::numbers:
-      return numbers_.on_refused(refused, moment);
     case ProposalOwner::shards:
       return shards_.on_refused(refused, moment);
     case ProposalOwner::marks:
@@ -182,7 +179,6 @@ void Agreement::State::begin_duties(const Moment& moment) {
 void Agreement::State::end_duties() {
   evictions_.on_following();
   keeper_.on_following();
-  numbers_.on_following();
   shards_.on_following();
   marks_.on_following();
 }

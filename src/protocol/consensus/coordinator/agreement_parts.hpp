@@ -29,7 +29,7 @@ struct Moment {
 };
 
 /// Which part asked the log: the low bits of a token, so that its answer needs no table.
-enum class ProposalOwner : std::uint8_t { requests, evictions, cluster, numbers, shards, marks };
+enum class ProposalOwner : std::uint8_t { requests, evictions, cluster, shards, marks };
 enum class ReadOwner : std::uint8_t { reads, heartbeats };
 
 inline constexpr unsigned owner_bits = 3;

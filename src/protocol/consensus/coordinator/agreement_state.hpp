@@ -17,7 +17,6 @@
 #include "protocol/consensus/coordinator/history_archive.hpp"
 #include "protocol/consensus/coordinator/mark_keeper.hpp"
 #include "protocol/consensus/coordinator/reads.hpp"
-#include "protocol/consensus/coordinator/renumbering.hpp"
 #include "protocol/consensus/coordinator/requests.hpp"
 #include "protocol/consensus/coordinator/shard_keeper.hpp"
 
@@ -35,9 +34,6 @@ class Agreement::State {
   void on(const ReadFailed& failed, AgreementEffects& effects);
   void on(const ProposalRefused& refused, AgreementEffects& effects);
   void on(Leadership& next, AgreementEffects& effects);
-  void on(const MetLog& met, AgreementEffects& effects) {
-    numbers_.on_met(met, picture_, at(effects));
-  }
   void on(const Ended& ended, AgreementEffects& effects);
   void on_status(const LogStatus& status, AgreementEffects& effects);
 
@@ -134,7 +130,6 @@ class Agreement::State {
   FailureReports reports_;
   ClusterKeeper keeper_;
   CheckDuty checks_;
-  Renumbering numbers_;
   HistoryArchive archive_;
   ShardKeeper shards_;
   MarkKeeper marks_;

@@ -96,7 +96,7 @@ TEST(RaftCodecGolden, EveryMessage) {
   const std::string four_two = " 04 00 00 00 00 00 00 00 02 00 00 00 00 00 00 00";
   const std::string nine = " 09 00 00 00 00 00 00 00";
   const std::string term = " 03 00 00 00 00 00 00 00";
-  // Of a membership: its version, wanted, seats, most, recoveries, inherited, successor.
+  // Of a membership: its version, wanted, seats, and 26 unused bytes.
   const std::string facts =
       " 02 00 00 00 00 00 00 00 00 00 00 00 00"
       " 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00";
@@ -297,7 +297,6 @@ TEST(RaftCodecRefusal, SnapshotsOfNoMembership) {
   constexpr std::size_t membership = 1 + 8 + 16 + 8 + 2;
   EXPECT_EQ(error_with(chunk, membership, 3), DecodeError::bad_value);       // its version
   EXPECT_EQ(error_with(chunk, membership + 1, 6), DecodeError::bad_value);   // too many wanted
-  EXPECT_EQ(error_with(chunk, membership + 3, 65), DecodeError::bad_value);  // more than members
   EXPECT_EQ(error_with(chunk, membership + 33, 9), DecodeError::bad_value);  // out of order
   EXPECT_EQ(error_with(chunk, membership + 29, 0), DecodeError::bad_value);  // another count
   EXPECT_EQ(error_with(chunk, membership - 2, 46), DecodeError::bad_value);  // another size

@@ -34,11 +34,6 @@ std::uint8_t seats_of(const Membership& membership) {
   return static_cast<std::uint8_t>(std::min(most, limit));
 }
 
-std::uint8_t most_of(const Membership& membership) {
-  const std::size_t most = std::max<std::size_t>(membership.most, membership.voters.size());
-  return static_cast<std::uint8_t>(most);
-}
-
 void take_notes(Membership& membership, const MembershipChange& change) {
   if (change.wanted != 0) membership.wanted = change.wanted;
   for (const auto& [id, name] : change.names) {
@@ -47,8 +42,6 @@ void take_notes(Membership& membership, const MembershipChange& change) {
   std::erase_if(membership.names,
                 [&](const auto& item) { return !membership.is_member(item.first); });
   membership.seats = seats_of(membership);
-  membership.most = most_of(membership);
-  membership.successor = change.successor;
 }
 
 }  // namespace
@@ -63,7 +56,7 @@ bool Membership::is_learner(VoterId id) const {
 bool Membership::is_valid() const {
   if (voters.size() + learners.size() > members_max) return false;
   if (!ascends(voters) || !ascends(learners)) return false;
-  if (wanted > wanted_max || seats > wanted_max || most > members_max) return false;
+  if (wanted > wanted_max || seats > wanted_max) return false;
   const bool named = std::ranges::all_of(names, [this](const auto& item) {
     return is_member(item.first) && !item.second.empty() && item.second.size() <= name_bytes_max;
   });
@@ -71,7 +64,6 @@ bool Membership::is_valid() const {
 }
 
 std::optional<Membership> changed(const Membership& membership, const MembershipChange& change) {
-  if (!membership.successor.is_nobody()) return std::nullopt;
   Membership after = membership;
   const VoterId id = change.member;
   const bool voter = membership.is_voter(id);
@@ -115,10 +107,7 @@ ByteVector encode(const Membership& membership) {
   out.word(version);
   out.word(membership.wanted);
   out.word(membership.seats);
-  out.word(membership.most);
-  out.word(membership.recoveries);
-  out.word(number(membership.inherited));
-  out.life_id(membership.successor);
+  for (const std::uint8_t byte : membership.unused) out.word(byte);
   out.count<std::uint16_t>(membership.voters.size());
   out.count<std::uint16_t>(membership.learners.size());
   for (const VoterId id : membership.voters) write(id);
@@ -135,11 +124,7 @@ std::optional<Membership> decode_membership(Bytes bytes) {
   if (has_notes) {
     membership.wanted = in.word<std::uint8_t>();
     membership.seats = in.word<std::uint8_t>();
-    membership.most = in.word<std::uint8_t>();
-    membership.recoveries = in.word<std::uint8_t>();
-    membership.inherited = Index{in.word<std::uint64_t>()};
-    in.require(number(membership.inherited) <= index_max);
-    membership.successor = in.life_id();
+    for (std::uint8_t& byte : membership.unused) byte = in.word<std::uint8_t>();
   }
   const std::size_t voters = in.word<std::uint16_t>();
   const std::size_t learners = in.word<std::uint16_t>();
@@ -153,10 +138,7 @@ std::optional<Membership> decode_membership(Bytes bytes) {
   }
   // A membership without voters could never commit anything again.
   if (!in.is_whole() || membership.voters.empty() || !membership.is_valid()) return std::nullopt;
-  if (!has_notes) {
-    membership.seats = seats_of(membership);
-    membership.most = most_of(membership);
-  }
+  if (!has_notes) membership.seats = seats_of(membership);
   return membership;
 }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <expected>
@@ -36,16 +37,8 @@ struct Membership {
   /// its directory.
   std::map<VoterId, std::string> names;
 
-  // --- where two logs meet (consensus/replica/log_rank.hpp) ---
-  /// The greatest number of voters that there ever were.
-  std::uint8_t most = 0;
-  /// How often an operator has made one survivor the only voter.
-  std::uint8_t recoveries = 0;
-  /// Entries up to here came with a backup of another log.
-  Index inherited{};
-  /// The log that this one gave way to, so nothing is decided here any more; `nobody` while this
-  /// log continues.
-  LifeId successor;
+  /// Releases up to 0.4 store here how a log ranks when they merge it with another.
+  std::array<std::uint8_t, 26> unused{};
 
   bool operator==(const Membership&) const = default;
 
@@ -73,11 +66,9 @@ enum class ChangeKind : std::uint8_t {
 struct MembershipChange {
   ChangeKind kind{};
   VoterId member{};
-  /// Notes for Membership::wanted (0: as it is), names (of members; others are left out), and
-  /// successor, the last note that a log takes.
+  /// Notes for Membership::wanted (0: as it is) and names (of members; others are left out).
   std::uint8_t wanted = 0;
   std::map<VoterId, std::string> names;
-  LifeId successor;
 
   bool operator==(const MembershipChange&) const = default;
 };

@@ -59,6 +59,17 @@ void Raft::bootstrap(const Membership& membership, Instant now, Effects& effects
   state_->settle();
 }
 
+void Raft::bootstrap_with(const Membership& membership, SharedBytes command, Instant now,
+                          Effects& effects) {
+  state_->begin(now, effects);
+  state_->bootstrap(membership);
+  state_->log.append({.index = next(state_->log.last().index),
+                      .term = state_->hard.term,
+                      .kind = EntryKind::command,
+                      .payload = std::move(command)});
+  state_->settle();
+}
+
 void Raft::on_message(VoterId from, Message message, Instant now, Effects& effects) {
   state_->begin(now, effects);
   state_->on_message(from, message);

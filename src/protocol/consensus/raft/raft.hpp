@@ -124,6 +124,9 @@ class Raft {
   /// that begin the same group must give the same voters; all others join as learners and only
   /// wait.
   void bootstrap(const Membership& membership, Instant now, Effects& effects);
+  /// The same with a first command, which is stored together with the membership.
+  void bootstrap_with(const Membership& membership, SharedBytes command, Instant now,
+                      Effects& effects);
 
   void on_message(VoterId from, Message message, Instant now, Effects& effects);
 

@@ -63,7 +63,6 @@ VotersNow Autopilot::voters_now(const std::vector<raft::PeerStatus>& progress) c
           .progress = progress,
           .self = context_.config.raft.self,
           .self_leaves = departs || is_unfit || context_.config.never_votes,
-          .self_may_return = departure_ == Departure::stop,
           .log = log_.id(),
           .listens_since = listens_since_,
           .now = context_.now};

@@ -3,6 +3,8 @@
 #include "protocol/consensus/replica/bootstrap.hpp"
 
 #include "protocol/consensus/mutants.hpp"
+#include "protocol/consensus/replica/log_id.hpp"
+#include "protocol/registry/commands.hpp"
 
 namespace rollcall::consensus {
 
@@ -44,6 +46,7 @@ Founding Bootstrap::progress() const {
   const bool has_log = !log_.id().is_nobody() && !was_interrupted();
   if (has_log || context_.others_have_a_log()) return Founding::log_known;
   if (log_.raft() == nullptr || config.never_votes) return Founding::cannot_vote;
+  if (config.votes_from_memory) return Founding::has_no_disk;
   const Peer* const own = context_.peer(config.self);
   if (own == nullptr) return Founding::joining;
   if ((own->is_cut_off || own->lacks_seeds) && config.waits_for_seeds) {
@@ -77,17 +80,28 @@ void Bootstrap::tick() {
 
 void Bootstrap::begin_log() {
   const ReplicaConfig& config = context_.config;
-  if (is_blank()) log_.adopt(new_log_id(self(), context_.unix_now(), context_.prng.next()));
+  if (is_blank()) log_.adopt(draw_id());
   round_.reset();
   promise_.reset();
   has_begun_ = true;
-  log_.input(&raft::Raft::bootstrap,
-             raft::Membership{.voters = {self()},
-                              .learners = {},
-                              .wanted = static_cast<std::uint8_t>(config.voters_wanted),
-                              .seats = 1,
-                              .names = {{self(), config.self}},
-                              .most = 1});
+  if (!is_requested()) context_.tentative = Tentative::founded;
+  const raft::Membership alone{.voters = {self()},
+                               .learners = {},
+                               .wanted = static_cast<std::uint8_t>(config.voters_wanted),
+                               .seats = 1,
+                               .names = {{self(), config.self}}};
+  if (!config.is_lasting) return log_.input(&raft::Raft::bootstrap, alone);
+  log_.input(&raft::Raft::bootstrap_with, alone,
+             registry::first_command(std::chrono::seconds(context_.unix_now())));
+}
+
+/// Members that remember their cluster, but have all lost its log, follow a successor.
+LogId Bootstrap::draw_id() {
+  const Peer* const own = context_.peer(context_.config.self);
+  if (own != nullptr && !own->cluster.is_nobody()) {
+    return next_log_id(own->cluster, self(), context_.unix_now());
+  }
+  return new_log_id(self(), context_.unix_now(), context_.prng.next());
 }
 
 bool Bootstrap::is_waiting(const Peer& peer) const {

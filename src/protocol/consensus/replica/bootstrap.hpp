@@ -69,6 +69,7 @@ class Bootstrap {
   void withdraw();
   void end_round();
   void begin_log();
+  [[nodiscard]] LogId draw_id();
 
   ReplicaContext& context_;
   LocalLog& log_;

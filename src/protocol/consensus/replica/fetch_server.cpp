@@ -39,10 +39,6 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
   drop(from);
   look_at_new_entries();
   const bool is_for_this_log = fetch.log.is_nobody() || log_.accepts(fetch.log);
-  const auto end = merge_.committed_end();
-  if (end && fetch.log == end->log && fetch.after >= log_.delivered()) {
-    return context_.send(from, LogOver{*end});
-  }
   const bool waits =
       is_for_this_log && log_.participates() && !has_news_for(fetch) && fetch.patience_ms > 0;
   if (!waits || held_.size() >= context_.config.fetches_held_max) {

@@ -7,8 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/consensus/replica/log_merge.hpp"
-
 namespace rollcall::consensus {
 
 /// Serves what is applied here to followers without a vote, and holds a fetch until there is
@@ -16,12 +14,10 @@ namespace rollcall::consensus {
 /// topics, or an entry that concerns all members.
 class FetchServer {
  public:
-  FetchServer(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader,
-              const LogMerge& merge)
+  FetchServer(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader)
       : context_(context),
         log_(log),
-        leader_(leader),
-        merge_(merge) {}
+        leader_(leader) {}
 
   void on_fetch(const std::string& from, const Fetch& fetch);
   /// Forgets the follower's fetch, if one is held.
@@ -52,7 +48,6 @@ class FetchServer {
   ReplicaContext& context_;
   LocalLog& log_;
   const LeaderTracker& leader_;
-  const LogMerge& merge_;
   std::map<std::string, Held> held_;               // by follower; at most fetches_held_max
   std::set<std::pair<Instant, std::string>> due_;  // one for each of held_
   /// Who waits for which topic; an unpaced fetch waits for all. The names point into held_.

@@ -146,21 +146,15 @@ void Fetcher::fail_source() {
 }
 
 bool Fetcher::can_serve(const Peer& peer) const {
-  const bool same_log = (log_.id().is_nobody() && context_.ended(peer.log) == nullptr) ||
-                        peer.log.is_nobody() || peer.log == log_.id();
+  const bool same_log = log_.id().is_nobody() || peer.log.is_nobody() || peer.log == log_.id();
   return peer.is_live() && same_log && peer.voter != 0 && peer.name != context_.config.self;
-}
-
-/// A member of another log may know what became of this one.
-bool Fetcher::is_source(const Peer& peer) const {
-  return can_serve(peer) || (merge_.is_isolated() && log_.is_foreign(peer));
 }
 
 /// The members that advertise the log, beside the voters. If none does, any may have it already.
 std::vector<const Peer*> Fetcher::other_sources() const {
   std::vector<const Peer*> others;
   for (const Peer& peer : context_.peers) {
-    if (is_source(peer) && std::ranges::count(leader_.hint().voters, peer.name) == 0) {
+    if (can_serve(peer) && std::ranges::count(leader_.hint().voters, peer.name) == 0) {
       others.push_back(&peer);
     }
   }
@@ -204,7 +198,7 @@ std::vector<const Peer*> Fetcher::voter_sources() const {
   std::vector<const Peer*> voters;
   for (const std::string& name : leader_.hint().voters) {
     const Peer* const peer = context_.peer(name);
-    if (peer != nullptr && is_source(*peer)) voters.push_back(peer);
+    if (peer != nullptr && can_serve(*peer)) voters.push_back(peer);
   }
   voters = in_order_of(context_.config.self, std::move(voters));
   Duration shortest = Duration::max();
@@ -326,7 +320,6 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
   source_ = from;
   is_level_ = false;
   if (!reply.log.is_nobody()) {
-    if (context_.ended(reply.log) != nullptr) return fail_source();
     if (log_.id().is_nobody()) log_.adopt(reply.log);
     if (!log_.accepts(reply.log)) return fail_source();
   }

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "protocol/consensus/replica/fetch_pace.hpp"
-#include "protocol/consensus/replica/log_merge.hpp"
 #include "protocol/consensus/replica/read_index.hpp"
 
 namespace rollcall::consensus {
@@ -20,12 +19,10 @@ namespace rollcall::consensus {
 /// Source: KIP-595, "A Raft protocol for the metadata quorum", 2020: followers fetch.
 class Fetcher {
  public:
-  Fetcher(ReplicaContext& context, LocalLog& log, LeaderTracker& leader, const LogMerge& merge,
-          const ReadIndex& reads)
+  Fetcher(ReplicaContext& context, LocalLog& log, LeaderTracker& leader, const ReadIndex& reads)
       : context_(context),
         log_(log),
         leader_(leader),
-        merge_(merge),
         reads_(reads),
         token_(context.first_token()) {}
 
@@ -47,7 +44,6 @@ class Fetcher {
   [[nodiscard]] Instant needed_from() const;
   [[nodiscard]] Instant leader_overdue_at() const;
   [[nodiscard]] bool can_serve(const Peer& peer) const;
-  [[nodiscard]] bool is_source(const Peer& peer) const;
   [[nodiscard]] std::vector<const Peer*> other_sources() const;
   [[nodiscard]] std::string choose_source() const;
   [[nodiscard]] bool is_from_stale_source(const FetchReply& reply) const;
@@ -71,7 +67,6 @@ class Fetcher {
   ReplicaContext& context_;
   LocalLog& log_;
   LeaderTracker& leader_;
-  const LogMerge& merge_;
   const ReadIndex& reads_;
   FetchPace pace_;
   Instant waiting_since_ = never;  // of the oldest unanswered write or renewal

@@ -56,20 +56,23 @@ bool ForkAlarm::contradicts_log(raft::Position committed) const {
 }
 
 void ForkAlarm::on_peers() {
-  if (is_witness_) return;
+  if (is_witness_ || log_.id().is_nobody()) return;
   const auto witness = std::ranges::find_if(context_.peers, [this](const Peer& peer) {
     return peer.has_seen_fork && peer.is_live() && peer.name != context_.config.self &&
            peer.log == log_.id();
   });
-  Reason report;
-  if (witness != context_.peers.end()) report = {Reason::Kind::fork_reported, witness->name};
-  if (report && !context_.fork) context_.add(Warn{to_text(report)});
-  context_.fork = std::move(report);
+  if (witness != context_.peers.end()) raise(Reason::Kind::fork_reported, witness->name);
+}
+
+void ForkAlarm::resume(Reason evidence) {
+  is_witness_ = true;
+  context_.fork = std::move(evidence);
 }
 
 void ForkAlarm::raise(Reason::Kind evidence, const std::string& member) {
   if (std::exchange(is_witness_, true)) return;
   context_.fork = {evidence, member};
+  if (log_.raft() != nullptr) context_.add(KeepLog{.log = log_.id(), .fork = context_.fork});
   context_.add(Warn{to_text(context_.fork)});
 }
 

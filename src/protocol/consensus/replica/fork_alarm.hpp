@@ -9,8 +9,8 @@ namespace rollcall::consensus {
 /// Watches for proof that one log has two histories, and then halts this member's part in it.
 ///
 /// Only what Raft rules out counts as proof, so no delay, loss or crash raises the alarm. A witness
-/// stays halted until its process ends. No member can tell which history is right, so the others
-/// halt too, for as long as they see a live witness.
+/// stores the proof, and stays halted for as long as it has this log. No member can tell which
+/// history is right, so a member that sees a witness becomes one too.
 class ForkAlarm {
  public:
   ForkAlarm(ReplicaContext& context, const LocalLog& log) : context_(context), log_(log) {}
@@ -18,6 +18,8 @@ class ForkAlarm {
   void before_frame(const std::string& from, const Frame& frame);
   void after_frame(const std::string& from);
   void on_peers();
+  /// With the evidence that an earlier process has stored.
+  void resume(Reason evidence);
   [[nodiscard]] bool is_witness() const { return is_witness_; }
 
  private:

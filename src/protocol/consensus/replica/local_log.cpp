@@ -4,6 +4,7 @@
 
 #include "base/check.hpp"
 #include "protocol/consensus/mutants.hpp"
+#include "protocol/consensus/replica/log_id.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -41,17 +42,6 @@ bool LocalLog::was_drawn_here() const {
 LogId LocalLog::announced_id() const {
   const bool is_stored = !raft_ || raft_->stored() > raft::Index::none || !was_drawn_here();
   return is_stored ? id_ : LogId{};
-}
-
-bool LocalLog::is_foreign(const Peer& peer) const {
-  return !peer.log.is_nobody() && peer.log != id_ && peer.is_live() &&
-         peer.name != context_.config.self && context_.ended(peer.log) == nullptr;
-}
-
-const Peer* LocalLog::first_foreign() const {
-  const auto found =
-      std::ranges::find_if(holders_, [this](const Peer* peer) { return is_foreign(*peer); });
-  return found == holders_.end() ? nullptr : *found;
 }
 
 std::optional<LogRefusal> LocalLog::append(SharedBytes command) {
@@ -148,9 +138,7 @@ void LocalLog::check_invariants() const {
 
 // --- names -------------------------------------------------------------------------------------
 void LocalLog::on_peers(const std::optional<Life>& leader_before) {
-  holders_.clear();
   for (const Peer& one : context_.peers) {
-    if (!one.log.is_nobody()) holders_.push_back(&one);
     if (one.voter == 0 || one.state == Peer::State::left) continue;
     const raft::VoterId id{one.voter};
     const bool is_involved = !one.log.is_nobody() || (raft_ && raft_->membership().is_member(id));
@@ -269,7 +257,6 @@ void LocalLog::perform(raft::RestoreSnapshot& effect) {
   if (effect.snapshot.last.index <= delivered_) return;
   delivered_ = effect.snapshot.last.index;
   context_.add(GiveUpSnapshot{effect.snapshot});
-  listener_.on_snapshot_delivered(effect.snapshot.membership);
 }
 
 void LocalLog::perform(raft::RoleChanged&) {
@@ -285,7 +272,7 @@ void LocalLog::perform(raft::RoleChanged&) {
 void LocalLog::perform(raft::MembershipChanged& effect) {
   if (effect.settled == raft::Settled::appended) membership_at_ = effect.index;
   if (effect.settled != raft::Settled::committed) return;
-  listener_.on_membership_committed(effect.membership);
+  listener_.on_membership_committed();
 }
 
 }  // namespace rollcall::consensus

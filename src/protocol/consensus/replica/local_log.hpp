@@ -18,8 +18,7 @@ class LocalLog {
     virtual void on_elected() = 0;
     virtual void on_not_leader() = 0;
     virtual void on_transfer_failed() = 0;
-    virtual void on_membership_committed(const raft::Membership& membership) = 0;
-    virtual void on_snapshot_delivered(const raft::Membership& membership) = 0;
+    virtual void on_membership_committed() = 0;
     /// Without an index, leadership could not be confirmed.
     virtual void on_read_result(raft::ReadId id, std::optional<raft::Index> index) = 0;
 
@@ -69,8 +68,8 @@ class LocalLog {
   /// Commands up to the index were fetched from a voter and delivered.
   void mark_delivered(raft::Index index) { delivered_ = std::max(delivered_, index); }
   void mark_fetched(raft::Position position) { last_fetched_ = position; }
-  /// The leader answers nothing more, because the log is to end. Nobody: it answers again.
-  void yield_to(const LogId& successor) { yields_to_ = successor; }
+  /// This member answers nothing more, because it is about to leave the log.
+  void end() { is_ending_ = true; }
   /// Whether the leader finds all wanted voters at work. Its frames pass that on.
   void set_all_clear(bool is_clear);
 
@@ -108,16 +107,8 @@ class LocalLog {
     return leads() && led_term_ == raft_->term() && raft_->applied() >= term_start_;
   }
   [[nodiscard]] bool is_membership_committed() const { return raft_->commit() >= membership_at_; }
-  /// The log in whose favour this one ends; nobody if it goes on.
-  [[nodiscard]] LogId successor() const {
-    return yields_to_.is_nobody() && raft_ ? raft_->membership().successor : yields_to_;
-  }
-  [[nodiscard]] bool is_ending() const { return !successor().is_nobody(); }
+  [[nodiscard]] bool is_ending() const { return is_ending_; }
   [[nodiscard]] bool refuses_requests() const { return is_ending() || context_.fork; }
-  /// Whether the peer is live and has another log, which is not known to have ended.
-  [[nodiscard]] bool is_foreign(const Peer& peer) const;
-  /// Null if there is none.
-  [[nodiscard]] const Peer* first_foreign() const;
   /// Empty if it is not known.
   [[nodiscard]] std::string_view name_of(raft::VoterId id) const;
   /// Of the core's leader; nothing if that member is not known or not live.
@@ -157,9 +148,9 @@ class LocalLog {
   std::optional<raft::Raft> raft_;
   raft::Effects raft_effects_;  // empty between calls of the core
   LogId id_;                    // nobody only while the core has stored nothing
-  LogId yields_to_;             // nobody unless this member leads
-  raft::Index delivered_{};     // only grows; never below what the core has applied
-  bool is_removed_ = false;     // a leader removed this member, and none has been heard since
+  bool is_ending_ = false;
+  raft::Index delivered_{};  // only grows; never below what the core has applied
+  bool is_removed_ = false;  // a leader removed this member, and none has been heard since
   raft::VoterId last_leader_{};
   raft::Term last_leader_term_{};
   Instant reminded_at_{};  // by watch_awaited()
@@ -174,7 +165,6 @@ class LocalLog {
   Instant all_clear_until_{};          // when that frame is too old
   raft::Index term_start_{};           // the no-op that began led_term_
   raft::Index membership_at_{};        // the latest membership entry that was appended
-  std::vector<const Peer*> holders_;   // the few of the context's peers that advertise a log
   std::map<raft::VoterId, std::string> names_;  // of those that hold a log or sent Raft frames
 };
 

@@ -5,6 +5,8 @@
 #include <concepts>
 
 #include "base/check.hpp"
+#include "base/cluster_id.hpp"
+#include "protocol/consensus/replica/cluster_change.hpp"
 #include "protocol/consensus/replica/disk_warnings.hpp"
 #include "protocol/consensus/replica/fetch_server.hpp"
 #include "protocol/consensus/replica/fetcher.hpp"
@@ -32,10 +34,10 @@ class Replica::State final : public LocalLog::Listener {
   ForkAlarm alarm{context, log};
   LeaderTracker leader{context, log};
   Bootstrap bootstrap{context, log};
-  LogMerge merge{context, log, leader};
+  ClusterChange change{context, log, leader};
   ReadIndex reads{context, log, leader};
-  Fetcher fetcher{context, log, leader, merge, reads};
-  FetchServer server{context, log, leader, merge};
+  Fetcher fetcher{context, log, leader, reads};
+  FetchServer server{context, log, leader};
   Autopilot autopilot{context, log, leader};
   StatusReporter reporter{context, log, leader, bootstrap, autopilot};
   DiskWarnings warnings{context, log};
@@ -47,7 +49,7 @@ class Replica::State final : public LocalLog::Listener {
     autopilot.before_input(now);
     context.now = now;
     context.effects = &effects;
-    if (!std::exchange(has_started_, true)) log.deliver_stored_snapshot();
+    if (!std::exchange(has_started_, true)) start();
     handler();
     tick();
     context.effects = nullptr;
@@ -55,7 +57,7 @@ class Replica::State final : public LocalLog::Listener {
 
   [[nodiscard]] Instant next_deadline() const {
     if (!has_started_) return context.now;
-    return std::min({log.next_deadline(), bootstrap.next_deadline(), merge.next_deadline(),
+    return std::min({log.next_deadline(), bootstrap.next_deadline(), change.next_deadline(),
                      fetcher.next_deadline(), server.next_deadline(), reads.next_deadline(),
                      autopilot.next_deadline(), founding_warnings.next_deadline()});
   }
@@ -68,6 +70,7 @@ class Replica::State final : public LocalLog::Listener {
   }
 
   void propose(ProposalToken token, SharedBytes command) {
+    change.on_proposal(command);
     std::optional<LogRefusal> refusal;
     if (command.size() > context.config.raft.command_bytes_max) {
       refusal = LogRefusal::too_large;
@@ -87,7 +90,7 @@ class Replica::State final : public LocalLog::Listener {
     if (context.fork) return;
     if (from == context.config.self) {
       ++context.counters.frames_misdirected;
-    } else if (!merge.refuse_if_ended(from, frame)) {
+    } else {
       std::visit([&](auto& one) { handle(from, one); }, frame);
       alarm.after_frame(from);
     }
@@ -96,11 +99,20 @@ class Replica::State final : public LocalLog::Listener {
  private:
   using From = const std::string&;
 
+  void start() {
+    log.deliver_stored_snapshot();
+    if (context.fork) context.add(Warn{to_text(context.fork)});
+    const auto& [left, successor] = context.config.left;
+    if (!log.id().is_nobody() || successor.is_nobody()) return;
+    log.adopt(successor);
+    if (!are_related(left, successor)) context.tentative = Tentative::adopted;
+  }
+
   void tick() {
     bootstrap.tick();
     log.tick();
     leader.tick();
-    merge.tick();
+    change.tick();
     autopilot.tick();
     fetcher.tick();
     if (auto next = leader.change()) {
@@ -124,12 +136,11 @@ class Replica::State final : public LocalLog::Listener {
   void handle(From from, ReadReply& frame) { reads.on_reply(from, frame); }
   void handle(From from, Fetch& frame) { server.on_fetch(from, frame); }
   void handle(From from, FetchReply& frame) { fetcher.on_reply(from, frame); }
-  void handle(From from, Meet& frame) { merge.on_meet(from, frame); }
-  void handle(From, LogOver& frame) { merge.on_log_over(frame); }
   void handle(From, WantVoters& frame) {
     if (log.accepts(frame.log) && log.leads()) autopilot.want_voters(frame.wanted);
   }
   void handle(From from, ProposeFrame& frame) {
+    change.on_proposal(frame.command);
     std::optional<LogRefusal> refusal = LogRefusal::no_leader;
     if (log.accepts(frame.log) && log.leads()) refusal = log.append(std::move(frame.command));
     log.flush();
@@ -149,12 +160,8 @@ class Replica::State final : public LocalLog::Listener {
   void on_elected() override { autopilot.on_elected(); }
   void on_not_leader() override { autopilot.on_not_leader(); }
   void on_transfer_failed() override { autopilot.wake(); }
-  void on_membership_committed(const raft::Membership& membership) override {
+  void on_membership_committed() override {
     if (log.leads()) autopilot.wake();
-    merge.on_membership_committed(membership);
-  }
-  void on_snapshot_delivered(const raft::Membership& membership) override {
-    merge.on_membership_committed(membership);
   }
   void on_read_result(raft::ReadId id, std::optional<raft::Index> index) override {
     reads.on_result(id, index);
@@ -181,7 +188,9 @@ std::expected<Replica, raft::RestoreError> Replica::create(const ReplicaConfig& 
     if (!made) return std::unexpected(made.error());
     raft.emplace(std::move(*made));
   }
-  return Replica(std::make_unique<State>(config, stored.log, std::move(raft), now));
+  auto state = std::make_unique<State>(config, stored.log, std::move(raft), now);
+  if (stored.fork) state->alarm.resume(std::move(stored.fork));
+  return Replica(std::move(state));
 }
 
 Replica::Replica(std::unique_ptr<State> state) : state_(std::move(state)) {}
@@ -201,7 +210,6 @@ void Replica::on_peers(const Peers& peers, Instant now, ReplicaEffects& effects)
     state_->log.on_peers(leader_before);
     state_->alarm.on_peers();
     state_->autopilot.on_peers();
-    state_->merge.on_peers();
     state_->fetcher.on_peers();
   });
 }
@@ -312,6 +320,9 @@ bool Replica::gives_up_vote() const {
 }
 bool Replica::has_seen_fork() const {
   return state_->alarm.is_witness();
+}
+bool Replica::is_tentative() const {
+  return state_->context.tentative != Tentative::no;
 }
 bool Replica::is_stopping() const {
   return state_->autopilot.is_stopping();

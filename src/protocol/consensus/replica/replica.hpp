@@ -45,9 +45,12 @@ struct ReplicaConfig {
   /// The log that the data directory had a part in and holds no more. The others may still have it:
   /// this member begins no other, and lets nobody begin one.
   LogId lost_log;
-  /// Logs that this member took part in, and that gave way to others. It does not take part in them
-  /// again, and informs members that still do.
-  std::vector<EndedLog> ended;
+  /// The log that this member has left, and the one to follow unless the store has a log.
+  EndedLog left;
+  /// It has no data directory.
+  bool votes_from_memory = false;
+  /// A log that it begins starts its fencing tokens from the clock, and not at 1.
+  bool is_lasting = false;
   /// What a clock says at the start, since 1970 (set_clock()).
   std::uint64_t unix_seconds = 0;
   std::uint64_t seed = 0;
@@ -64,6 +67,8 @@ struct ReplicaConfig {
 struct ReplicaStored {
   LogId log;
   raft::Stored raft;
+  /// This member's evidence that the log has two histories.
+  Reason fork = {};
 };
 
 /// To a member, by name. Lost where there is no way to it.
@@ -75,6 +80,8 @@ struct SendFrame {
 /// on its own.
 struct KeepLog {
   LogId log;
+  Reason fork = {};  // as in ReplicaStored; only its kind and subject are stored
+  bool operator==(const KeepLog&) const = default;
 };
 /// Read `size` bytes at `offset` of the own snapshot and send them to the member as
 /// `reply` with reply.what = FetchedPiece. What cannot be read is not sent.
@@ -142,8 +149,8 @@ class Replica {
   Replica(Replica&&) noexcept;
   Replica& operator=(Replica&&) noexcept;
 
-  /// Clocks are set while programs run. It is the age of a log that is begun, and where views'
-  /// numbers go on when two logs meet.
+  /// Clocks are set while programs run. It is the age of a log that is begun, and where its
+  /// fencing tokens start.
   void set_clock(std::uint64_t unix_seconds, Instant now);
   /// The failure detector's members changed; all of them, by name, self included.
   void on_peers(const Peers& peers, Instant now, ReplicaEffects& effects);
@@ -194,6 +201,8 @@ class Replica {
   [[nodiscard]] bool gives_up_vote() const;
   [[nodiscard]] bool is_stopping() const;
   [[nodiscard]] bool has_seen_fork() const;
+  /// It would leave its log for that of any cluster that it meets.
+  [[nodiscard]] bool is_tentative() const;
   [[nodiscard]] bool gossips_all_clear() const;
   /// The member that it fetches from; empty if none.
   [[nodiscard]] const std::string& source() const;

@@ -18,6 +18,13 @@ inline bool has_no_news(const FetchReply& reply, raft::Index after) {
          !reply.leader.empty();
 }
 
+/// Why nothing would be lost if this member left its log for another cluster's.
+enum class Tentative : std::uint8_t {
+  no,
+  founded,  // it began the log by its settings, and no client or other member has used it
+  adopted   // it gave such a log up for this one, of which it has received nothing yet
+};
+
 /// What all parts of a replica share: the configuration, the member list, the time of the current
 /// input and the list that its effects go to.
 struct ReplicaContext {
@@ -30,6 +37,7 @@ struct ReplicaContext {
   Peers peers = {};                   // sorted by name; empty until the first on_peers()
   std::uint8_t required_version = 0;  // `peers` are judged by it
   ReplicaCounters counters = {};
+  Tentative tentative = Tentative::no;
   Reason fork = {};                   // set by ForkAlarm; meanwhile no frame comes in or goes out
   ReplicaEffects* effects = nullptr;  // null between inputs
 
@@ -48,11 +56,6 @@ struct ReplicaContext {
   [[nodiscard]] bool reads_all_clear(std::string_view name) const {
     const Peer* const found = peer(name);
     return found != nullptr && found->applies_version_3 && found->is_live();
-  }
-  /// Null unless this member took part in that log and saw it end.
-  [[nodiscard]] const EndedLog* ended(const LogId& log) const {
-    const auto found = std::ranges::find(config.ended, log, &EndedLog::log);
-    return found == config.ended.end() ? nullptr : &*found;
   }
   /// Failed members count too: to wait for one is better than to have two logs.
   [[nodiscard]] bool others_have_a_log() const {

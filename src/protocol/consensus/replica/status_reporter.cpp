@@ -36,9 +36,14 @@ bool StatusReporter::do_enough_vote() const {
   const auto* const own = log_.participates() ? &log_.raft()->membership() : nullptr;
   const std::size_t voters = own != nullptr ? own->voters.size() : leader_.hint().voters.size();
   const std::size_t wanted = own != nullptr ? own->wanted : leader_.hint().voters_wanted;
+  const auto is_diskless_voter = [&](const Peer& one) {
+    return one.votes_from_memory && !one.log.is_nobody();
+  };
+  const bool needs_disks = std::ranges::none_of(context_.peers, is_diskless_voter);
   std::size_t able = 0;
   for (const Peer& one : context_.peers) {
     if (able == wanted) break;
+    if (needs_disks && one.votes_from_memory) continue;
     if (one.is_live() && one.voter != 0 && !one.gives_up_vote && !one.cannot_apply) ++able;
   }
   return voters >= able - (able % 2 == 0 && able > 0 ? 1 : 0);
@@ -153,9 +158,7 @@ Reason StatusReporter::disk_trouble(Instant now) const {
 Reason StatusReporter::trouble(Instant now) const {
   if (context_.fork) return context_.fork;
   if (Reason disk = disk_trouble(now)) return disk;
-  if (log_.is_ending()) {
-    return {.kind = Kind::log_gives_way, .log = log_.id(), .other_log = log_.successor()};
-  }
+  if (log_.is_ending()) return {Kind::changes_cluster};
   if (!leader().empty()) return {has_fallen_behind(now) ? Kind::fallen_behind : Kind::none};
   return log_.id().is_nobody() ? why_no_log() : why_no_leader();
 }
@@ -224,10 +227,6 @@ Reason StatusReporter::why_no_leader() const {
   // A member that is cut off blames its own network, and goes on listing the others.
   if (voters.have_quorum() && is_election_overdue()) reason.kind = Kind::election_overdue;
   if (voters.all.empty()) reason.kind = Kind::no_voter_known;
-  if (const Peer* const foreign = log_.first_foreign()) {
-    reason.subject = foreign->name;
-    reason.other_log = foreign->log;
-  }
   return reason;
 }
 

@@ -75,6 +75,10 @@ void VoterKeeper::on_peers(const Peers& peers, Instant now) {
     const VoterId id{peer.voter};
     if (const Peer* const known = find(id); known != nullptr && !known->is_live()) peers_.erase(id);
     peers_.emplace(id, peer);
+    if (peer.votes_from_memory && !peer.log.is_nobody() && !std::ranges::contains(in_memory_, id)) {
+      if (in_memory_.size() == raft::Membership::members_max) in_memory_.erase(in_memory_.begin());
+      in_memory_.push_back(id);
+    }
   }
   note_ages(peers, now);
 }
@@ -179,6 +183,13 @@ bool VoterKeeper::has_voter_in_memory(const raft::Membership& membership) const 
   });
 }
 
+/// A log that began on a disk never has a voter in memory, so it never gets one.
+bool VoterKeeper::needs_disks(const raft::Membership& membership) const {
+  return !has_voter_in_memory(membership) &&
+         std::ranges::none_of(membership.voters,
+                              [this](VoterId id) { return std::ranges::contains(in_memory_, id); });
+}
+
 /// A member without a disk is no spare for a log on disks: the whole cluster may be stopping.
 VoterKeeper::Succession VoterKeeper::succession(const raft::Membership& membership,
                                                 VoterId leaver) const {
@@ -259,8 +270,7 @@ bool VoterKeeper::is_newcomer(const Peer& peer, const VotersNow& voters) const {
 /// Everybody who could vote, and the voters that may come back.
 std::vector<VoterKeeper::Candidate> VoterKeeper::roster(const VotersNow& voters) const {
   std::vector<Candidate> list;
-  // A log that waits on a stopped member's disk is safer than one that ends with a process.
-  const bool needs_disk = voters.self_may_return && !has_voter_in_memory(voters.membership);
+  const bool needs_disk = needs_disks(voters.membership);
   const auto add = [&](VoterId id, const Peer& peer) {
     if (id == voters.self && voters.self_leaves) return;
     const bool votes = voters.membership.is_voter(id);

@@ -34,7 +34,6 @@ struct VotersNow {
   const std::vector<raft::PeerStatus>& progress;
   raft::VoterId self{};
   bool self_leaves = false;
-  bool self_may_return = false;  // it only stops
   LogId log;
   /// Since when it has led and was not stopped: for what was before, nobody can be blamed.
   Instant listens_since{};
@@ -144,6 +143,7 @@ class VoterKeeper {
   /// Whether the member that had this vote is back without it.
   [[nodiscard]] bool has_lost_disk(raft::VoterId id, const raft::Membership& membership) const;
   [[nodiscard]] Standing standing(raft::VoterId id, const VotersNow& voters) const;
+  [[nodiscard]] bool needs_disks(const raft::Membership& membership) const;
   [[nodiscard]] bool has_voter_in_memory(const raft::Membership& membership) const;
   [[nodiscard]] bool is_newcomer(const Peer& peer, const VotersNow& voters) const;
   [[nodiscard]] bool replaces_stopping(const VotersNow& voters) const;
@@ -168,6 +168,8 @@ class VoterKeeper {
   VoterKeeperConfig config_;
   std::map<raft::VoterId, FailedTrial> failed_trials_;  // of live members without a vote
   Peers listed_;
+  /// The latest that held the log without a disk. A restart gives such a member another id.
+  std::vector<raft::VoterId> in_memory_;
   std::map<raft::VoterId, const Peer&> peers_;      // those of listed_ with a voter's id
   std::vector<Age> ages_;                           // by id
   std::map<raft::VoterId, Instant> missing_since_;  // of the membership, and nobody's

@@ -14,6 +14,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "protocol/gossip/effects.hpp"
+#include "protocol/gossip/membership/lineage.hpp"
 
 namespace rollcall::gossip {
 
@@ -25,8 +26,17 @@ struct AskedAddress {
   LifeId looked_for = {};
   bool waits_for_claim = false;
   unsigned boot_raises = 0;
+  /// It was asked only for its cluster, and not to let this node in.
+  bool is_survey = false;
+  /// Its answer to that, until the try has chosen.
+  std::optional<ClusterClaim> claim = {};
+  /// When it is asked again, because one of the two is about to give up a tentative log.
+  Instant retry_at = never;
+  unsigned retries = 0;
 
-  [[nodiscard]] bool is_open() const { return exchange.has_value() || waits_for_claim; }
+  [[nodiscard]] bool is_open() const {
+    return exchange.has_value() || waits_for_claim || claim.has_value() || retry_at != never;
+  }
 };
 
 /// One seed of a try: a name or an address, and what has become of it.
@@ -77,6 +87,9 @@ struct JoinTry {
   bool awaits_hosts = false;
   bool asked_hosts = false;
   bool name_in_use = false;
+  /// A new machine first asks all seeds for their cluster. It waits for slow ones until then.
+  Instant survey_ends = never;
+  bool has_surveyed = false;
 
   [[nodiscard]] bool has_joined() const { return std::ranges::any_of(seeds, &JoinSeed::joined); }
   /// Of the others that the configuration names.

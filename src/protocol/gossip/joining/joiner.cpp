@@ -49,6 +49,7 @@ void Joiner::go_home() {
 }
 
 void Joiner::join(CommandId id, const JoinCommand& command) {
+  membership_.set_seeds_disagree(false);  // the operator chooses
   if (command.keep_trying) {
     remember(command.seeds);
     set_goes_home();
@@ -60,6 +61,15 @@ void Joiner::join(CommandId id, const JoinCommand& command) {
   std::vector<HostPort> seeds = command.seeds;
   if (seeds.size() > seeds_max) seeds.resize(seeds_max);
   for (const HostPort& seed : seeds) add_name(attempt, seed, JoinStage::seeds);
+  begin(std::move(attempt));
+}
+
+void Joiner::go_to(const std::optional<Address>& seed) {
+  if (!seed) return go_home();
+  if (!std::ranges::contains(saved_peers_, *seed)) saved_peers_.push_back(*seed);
+  set_goes_home();
+  JoinTry attempt{.purpose = JoinPurpose::merge, .stage = JoinStage::saved_peers};
+  add_address(attempt, *seed, JoinStage::saved_peers);
   begin(std::move(attempt));
 }
 
@@ -126,6 +136,7 @@ void Joiner::enter(JoinTry& attempt, JoinStage stage) {
 
 /// Lets in, and is let in by, members of this cluster that formed beside it.
 void Joiner::merge(const Address& address, const LifeId& life) {
+  if (do_seeds_disagree()) return;
   const auto is_of = [&](const JoinTry& attempt) {
     return std::ranges::find(attempt.seeds, life, &JoinSeed::life) != attempt.seeds.end();
   };
@@ -212,6 +223,7 @@ void Joiner::finish_settled() {
 }
 
 bool Joiner::advance(JoinTry& attempt) {
+  end_survey_if_due(attempt);
   while (!attempt.has_joined()) {
     const bool is_home = attempt.purpose == JoinPurpose::home && !attempt.name_in_use;
     const bool is_due = attempt.stage_ends <= context_.now;
@@ -337,7 +349,7 @@ JoinTry* Joiner::find_try(JoinPurpose purpose) {
 }
 
 bool Joiner::wants_in() const {
-  return context_.phase == Phase::conflict || context_.others() == 0;
+  return context_.phase == Phase::conflict || context_.others() == 0 || do_seeds_disagree();
 }
 
 JoinStage Joiner::stage() const {
@@ -365,8 +377,12 @@ void Joiner::on_deadline() {
   // An attempt that is under way asks the seeds itself.
   if (!asks_seeds(tries_)) seed_watch_.on_deadline();
   for (JoinTry& attempt : tries_) {
-    for (JoinSeed& seed : attempt.seeds) {
+    for (std::size_t i = 0; i < attempt.seeds.size(); ++i) {
+      JoinSeed& seed = attempt.seeds[i];
       if (seed.next_at <= context_.now) ask_next(seed);
+      for (std::size_t j = 0; j < seed.asked.size(); ++j) {
+        if (seed.asked[j].retry_at <= context_.now) ask_again({&attempt, i, j});
+      }
     }
   }
   if (!tries_.empty()) finish_settled();
@@ -386,8 +402,11 @@ Instant Joiner::next_deadline() const {
   Instant next = std::min({next_try_, lan_.next_deadline(), outlook_.next_deadline()});
   if (!asks_seeds(tries_)) next = std::min(next, seed_watch_.next_deadline());
   for (const JoinTry& attempt : tries_) {
-    next = std::min(next, attempt.stage_ends);
-    for (const JoinSeed& seed : attempt.seeds) next = std::min(next, seed.next_at);
+    next = std::min({next, attempt.stage_ends, attempt.survey_ends});
+    for (const JoinSeed& seed : attempt.seeds) {
+      next = std::min(next, seed.next_at);
+      for (const AskedAddress& asked : seed.asked) next = std::min(next, asked.retry_at);
+    }
   }
   return next;
 }

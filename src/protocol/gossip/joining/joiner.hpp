@@ -20,6 +20,10 @@
 
 namespace rollcall::gossip {
 
+inline constexpr std::string_view seeds_disagree_text =
+    "the seeds of this member belong to different clusters, so it joins none of them; correct "
+    "'join'";
+
 /// Told of what joining leads to.
 class JoinListener {
  public:
@@ -53,6 +57,9 @@ class Joiner {
   static constexpr std::size_t merges_max = 4;
   static constexpr unsigned boot_raises_max = 4;
   static constexpr Duration stage_time = std::chrono::seconds(1);
+  static constexpr Duration survey_time = std::chrono::seconds(1);
+  static constexpr Duration retry_gap = std::chrono::milliseconds(200);
+  static constexpr unsigned retries_max = 10;
   static constexpr Duration address_gap = std::chrono::milliseconds(100);
 
   Joiner(Context& context, Exchanges& exchanges, Membership& membership, NameClaim& claim,
@@ -75,6 +82,8 @@ class Joiner {
   /// Tries the seeds of a command. They are remembered for later rejoins when one of them is
   /// joined, or immediately if the command says to keep trying.
   void join(CommandId id, const JoinCommand& command);
+  /// After a change of cluster: asks that member of the new one, and else the homes.
+  void go_to(const std::optional<Address>& seed);
   /// Ends every try, the ones in the background too.
   void cancel();
 
@@ -96,7 +105,12 @@ class Joiner {
   [[nodiscard]] const JoinTrouble& trouble() const { return trouble_; }
   /// There are members where this node was sent to, and they and it do not take one another for
   /// members of one cluster: one has another key, or no identity. Until it is in a cluster.
-  [[nodiscard]] bool is_shut_out() const { return is_shut_out_ && wants_in(); }
+  [[nodiscard]] bool is_shut_out() const {
+    return (is_shut_out_ && wants_in()) || do_seeds_disagree();
+  }
+  [[nodiscard]] bool do_seeds_disagree() const {
+    return membership_.do_seeds_disagree() && is_new();
+  }
   [[nodiscard]] std::size_t seed_count() const { return std::max(homes_.size(), hosts_.size()); }
   [[nodiscard]] bool is_trying() const { return !tries_.empty(); }
 
@@ -123,6 +137,7 @@ class Joiner {
 
   // Asking.
   void ask_next(JoinSeed& seed);
+  void ask_again(const Place& place);
   bool ask(AskedAddress& asked);
   [[nodiscard]] std::string why_not(const Address& address) const;
   void give_up(const Place& place, std::string outcome);
@@ -134,11 +149,18 @@ class Joiner {
   void handle_reply(const Place& place, const wire::Envelope& envelope,
                     const wire::StreamMessage& reply);
   void handle_join_reply(const Place& place, const wire::JoinReply& reply);
-  bool is_own_cluster(const wire::JoinReply& reply, JoinPurpose purpose);
+  void on_foreign(const Place& place, const wire::Update& answerer);
   void welcome(const Place& place, const wire::JoinReply& reply);
   void raise_boot(const Place& place, const wire::Update& known);
   void look_for_rival(const Place& place, const wire::Update& rival);
   void settle_claim(const Place& place, const NameClaim::Rival& rival, NameClaim::Outcome outcome);
+
+  // The survey (joiner_survey.cpp).
+  /// This node belongs to no cluster yet.
+  [[nodiscard]] bool is_new() const;
+  [[nodiscard]] bool needs_survey(const JoinSeed& seed) const;
+  void on_surveyed(const Place& place, const wire::JoinReply& reply);
+  void end_survey_if_due(JoinTry& attempt);
 
   // Ends.
   void finish_settled();

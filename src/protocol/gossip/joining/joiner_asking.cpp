@@ -45,8 +45,9 @@ std::string Joiner::why_not(const Address& address) const {
 void Joiner::ask_next(JoinSeed& seed) {
   seed.next_at = never;
   if (seed.settled) return;
+  const bool is_survey = needs_survey(seed);
   for (bool is_asked = false; seed.has_more() && !is_asked;) {
-    AskedAddress one{.address = seed.addresses[seed.next_address]};
+    AskedAddress one{.address = seed.addresses[seed.next_address], .is_survey = is_survey};
     if (std::string reason = why_not(one.address); !reason.empty()) {
       seed.outcome = std::move(reason);
       if (one.address == context_.config.advertise) seed.is_self = true;
@@ -54,7 +55,7 @@ void Joiner::ask_next(JoinSeed& seed) {
       continue;
     }
     if (!ask(one)) break;  // others are being asked; it has its turn later
-    is_asked = true;
+    is_asked = !is_survey;
     ++seed.next_address;
     seed.asked.push_back(one);
   }
@@ -66,11 +67,19 @@ void Joiner::ask_next(JoinSeed& seed) {
 bool Joiner::ask(AskedAddress& asked) {
   asked.exchange = exchanges_.start(
       {.purpose = ExchangePurpose::join, .to = asked.address, .slot = std::nullopt, .life = {}},
-      wire::JoinRequest{.cluster_name = context_.config.cluster,
-                        .self = to_update(context_.self_record()),
-                        .looked_for = asked.looked_for},
+      wire::JoinRequest{
+          .cluster_name = context_.config.cluster,
+          .self = to_update(context_.self_record()),
+          .looked_for = asked.is_survey ? context_.self_record().life.id : asked.looked_for},
       context_.config.exchange_timeout);
   return asked.exchange.has_value();
+}
+
+void Joiner::ask_again(const Place& place) {
+  AskedAddress& asked = place.its_address();
+  asked.is_survey = false;
+  asked.retry_at = never;
+  if (!ask(asked)) give_up(place, "too many exchanges at once");
 }
 
 void Joiner::give_up(const Place& place, std::string outcome) {
@@ -151,6 +160,23 @@ void Joiner::handle_reply(const Place& place, const wire::Envelope& envelope,
 }
 
 void Joiner::handle_join_reply(const Place& place, const wire::JoinReply& reply) {
+  const bool has_this_name = reply.cluster_name == context_.config.cluster;
+  if (has_this_name && place.its_address().is_survey) return on_surveyed(place, reply);
+  // Release 0.4 welcomes a member of another cluster, but does not list it.
+  const bool names_itself =
+      reply.status == wire::JoinStatus::welcome || reply.status == wire::JoinStatus::wrong_cluster;
+  if (has_this_name && names_itself && !reply.records.empty()) {
+    const wire::Update& answerer = reply.records.front();
+    if (membership_.is_foreign(answerer)) return on_foreign(place, answerer);
+    if (membership_.must_not_choose(answerer)) {
+      return give_up(place, std::string(seeds_disagree_text));
+    }
+    if (reply.status == wire::JoinStatus::wrong_cluster) {
+      // One of the two has gone over to the other's cluster since the request.
+      if (++place.its_address().retries <= retries_max) return ask_again(place);
+      return give_up(place, "changes its cluster");
+    }
+  }
   switch (reply.status) {
     case wire::JoinStatus::welcome:
       return welcome(place, reply);
@@ -169,14 +195,16 @@ void Joiner::handle_join_reply(const Place& place, const wire::JoinReply& reply)
   }
 }
 
-bool Joiner::is_own_cluster(const wire::JoinReply& reply, JoinPurpose purpose) {
-  if (reply.records.empty()) return true;
-  const wire::Update& answerer = reply.records.front();
-  // Any of them may have a name that this cluster has had.
-  for (const wire::Update& record : reply.records) membership_.admit(record);
-  if (membership_.admit(answerer, purpose == JoinPurpose::command)) return true;
-  membership_.keep_out(answerer);
-  return false;
+void Joiner::on_foreign(const Place& place, const wire::Update& answerer) {
+  membership_.keep_out(answerer, Contact::answers);
+  const ClusterClaim& own = context_.config.lineage->own();
+  const ClusterClaim other = context_.config.lineage->claim_of(answerer);
+  AskedAddress& asked = place.its_address();
+  if ((own.is_tentative || other.is_tentative) && ++asked.retries <= retries_max) {
+    asked.retry_at = context_.now + retry_gap;
+    return;
+  }
+  give_up(place, foreign_cluster_text(own, other, context_.config.cluster));
 }
 
 void Joiner::welcome(const Place& place, const wire::JoinReply& reply) {
@@ -187,9 +215,6 @@ void Joiner::welcome(const Place& place, const wire::JoinReply& reply) {
     note_shut_out(place);
     return give_up(place, "its claim to be '" + std::string(reply.records.front().name) +
                               "' was rejected: " + why);
-  }
-  if (!is_own_cluster(reply, place.attempt->purpose)) {
-    return give_up(place, foreign_cluster_text(context_.config.cluster));
   }
   is_shut_out_ = false;
   listener_.on_welcomed(reply);

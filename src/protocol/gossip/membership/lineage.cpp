@@ -4,110 +4,131 @@
 
 #include <algorithm>
 #include <charconv>
+#include <tuple>
 
-#include "base/ids.hpp"
-#include "protocol/gossip/membership/record.hpp"
+#include "base/cluster_id.hpp"
+#include "base/prng.hpp"
+#include "protocol/gossip/membership/member_table.hpp"
 #include "protocol/wire/tags.hpp"
 
 namespace rollcall::gossip {
 namespace {
 
-constexpr std::size_t lineage_word_digits = 16;
+constexpr std::size_t short_id_digits = 8;
+/// The short id, and 8 digits that only release 0.4 uses.
+constexpr std::size_t lineage_head_digits = 16;
+constexpr std::size_t cluster_id_digits = 32;
 
-/// 0 unless the text begins with a whole word.
-std::uint64_t lineage_word(std::string_view text) {
-  if (text.size() < lineage_word_digits) return 0;
-  std::uint64_t word = 0;
-  const char* const end = text.data() + lineage_word_digits;
-  return std::from_chars(text.data(), end, word, 16).ptr == end ? word : 0;
+ClusterClaim parse_claim(std::string_view text) {
+  ClusterClaim claim;
+  if (text.size() < lineage_head_digits) return claim;
+  std::from_chars(text.data(), text.data() + short_id_digits, claim.short_id, 16);
+  text.remove_prefix(lineage_head_digits);
+  claim.id = parse_life_id(text.substr(0, cluster_id_digits)).value_or(LifeId{});
+  claim.is_tentative = !claim.id.is_nobody() && text.substr(cluster_id_digits).contains('t');
+  return claim;
 }
 
-Lineage::Ids lineage_ids(std::string_view text) {
-  const std::uint64_t word = lineage_word(text);
-  return {static_cast<std::uint32_t>(word >> 32U), static_cast<std::uint32_t>(word)};
-}
-
-Lineage::Ids lineage_in(Bytes tags) {
-  return lineage_ids(wire::find_tag(tags, Lineage::tag).value_or(""));
+std::uint32_t short_id_of(const LifeId& log) {
+  return static_cast<std::uint32_t>(hash_combine(log.high, log.low)) | 1U;
 }
 
 }  // namespace
 
-Lineage::Lineage(std::string_view self, std::string_view saved)
-    : self_(hash_bytes(self)),
-      ids_(lineage_ids(saved)) {
-  constexpr std::size_t step = lineage_word_digits + 1;
-  for (std::size_t at = step; at < saved.size() && names_.size() < names_max; at += step) {
-    names_.push_back(lineage_word(saved.substr(at)));
+bool ClusterClaim::outweighs(const ClusterClaim& other) const {
+  return std::tuple(is_empty(), is_tentative, id.is_nobody(), id) <
+         std::tuple(other.is_empty(), other.is_tentative, other.id.is_nobody(), other.id);
+}
+
+bool ClusterClaim::contradicts(const ClusterClaim& other) const {
+  if (!id.is_nobody() && !other.id.is_nobody()) return id != other.id;
+  return short_id != 0 && other.short_id != 0 && short_id != other.short_id;
+}
+
+Lineage::Lineage(std::string_view saved, const LifeId& log, LogOf log_of)
+    : log_of_(log_of),
+      own_(parse_claim(saved)) {
+  own_.is_tentative = false;
+  if (!log.is_nobody()) follow(log, false);
+}
+
+ClusterClaim Lineage::claim_of(const wire::Update& record) const {
+  ClusterClaim claim = parse_claim(wire::find_tag(record.tags, tag).value_or(""));
+  if (claim.id.is_nobody()) claim.id = log_of_(record.tags);
+  return claim;
+}
+
+void Lineage::complete(const ClusterClaim& claim) {
+  if (own_.id.is_nobody()) own_.id = claim.id;
+  if (own_.short_id == 0) own_.short_id = claim.short_id;
+  if (own_.short_id == 0 && !own_.id.is_nobody()) own_.short_id = short_id_of(own_.id);
+}
+
+void Lineage::follow(const LifeId& log, bool is_tentative) {
+  if (!own_.id.is_nobody() && own_.id != log) {
+    const auto met = std::ranges::find(others_, log, [](const auto& one) { return one.claim.id; });
+    own_ = met == others_.end() ? ClusterClaim{} : met->claim;
   }
+  complete({.id = log});
+  own_.is_tentative = is_tentative;
 }
 
-void Lineage::establish(const LifeId& log) {
-  if (!is_established()) {
-    ids_.own = static_cast<std::uint32_t>(hash_combine(log.high, log.low)) | 1U;
+void Lineage::note_other(const wire::Update& record, Contact contact, Instant now) {
+  OtherCluster other{.claim = claim_of(record),
+                     .member = std::string(record.name),
+                     .address = record.address,
+                     .first_heard = now,
+                     .last_heard = now,
+                     .contact = contact};
+  const auto known = std::ranges::find_if(
+      others_, [&](const OtherCluster& one) { return !one.claim.contradicts(other.claim); });
+  if (known != others_.end()) {
+    if (other.claim.id.is_nobody()) other.claim.id = known->claim.id;
+    other.first_heard = known->first_heard;
+    other.claim.is_tentative = other.claim.is_tentative && known->claim.is_tentative;
+    other.contact = std::max(contact, known->contact);
+    others_.erase(known);
   }
+  // That member has given its tentative log up.
+  std::erase_if(others_, [&](const OtherCluster& one) {
+    return one.claim.is_tentative && one.member == other.member;
+  });
+  if (others_.size() == others_max) others_.erase(others_.begin());
+  others_.push_back(std::move(other));
 }
 
-bool Lineage::differs(const wire::Update& record) const {
-  const std::uint32_t other = lineage_in(record.tags).own;
-  return other != 0 && other != ids_.own;
+void Lineage::forget_others(const MemberTable& members, Instant now) {
+  std::erase_if(others_, [&](const OtherCluster& one) {
+    const auto slot = members.find_live_at(one.address);
+    const bool has_come_over =
+        slot && members.at(*slot).name == one.member && members.at(*slot).since >= one.last_heard;
+    return has_come_over || now >= one.last_heard + other_memory || !own_.contradicts(one.claim);
+  });
 }
 
-bool Lineage::knows(std::string_view name) const {
-  const std::uint64_t hash = hash_bytes(name);
-  return hash == self_ || std::ranges::find(names_, hash) != names_.end();
-}
-
-bool Lineage::is_related(const wire::Update& record) const {
-  const Ids other = lineage_in(record.tags);
-  const auto is_ours = [this](std::uint32_t id) {
-    return id != 0 && (id == ids_.own || id == ids_.absorbed);
-  };
-  return !is_established() || is_ours(other.own) || is_ours(other.absorbed) ||
-         (is_live(record.state) && knows(record.name));
-}
-
-bool Lineage::tells_of_merge(const wire::Update& record) const {
-  if (!is_established() || ids_.absorbed != 0) return false;
-  const Ids other = lineage_in(record.tags);
-  return other.own == ids_.own && other.absorbed != 0;
-}
-
-void Lineage::merge(const wire::Update& record) {
-  const Ids other = lineage_in(record.tags);
-  if (!is_established() || other.own == ids_.own) {
-    ids_ = other;
-  } else {
-    ids_ = {std::min(ids_.own, other.own), std::max(ids_.own, other.own)};
-  }
-}
-
-/// A new machine may ask seeds of two clusters at once, so its name counts only once it has chosen.
-bool Lineage::remember(std::string_view name, Bytes tags) {
-  if ((is_established() && lineage_in(tags).own == 0) || knows(name)) return false;
-  if (names_.size() >= names_max) names_.erase(names_.begin());
-  names_.push_back(hash_bytes(name));
-  return true;
-}
-
-bool Lineage::forget(std::string_view name) {
-  return std::erase(names_, hash_bytes(name)) > 0;
-}
-
-std::string Lineage::tag_text() const {
-  return hex_text((std::uint64_t{ids_.own} << 32U) | ids_.absorbed);
-}
-
-std::string Lineage::encoded() const {
-  std::string text = tag_text();
-  for (const std::uint64_t name : names_) text += " " + hex_text(name);
+std::string Lineage::text() const {
+  std::string text = hex_text(std::uint64_t{own_.short_id} << 32U);
+  if (!own_.id.is_nobody()) text += to_text(own_.id);
+  if (own_.is_tentative) text += 't';
   return text;
 }
 
-std::string foreign_cluster_text(const std::string& cluster) {
-  return "belongs to another cluster that is also called '" + cluster +
-         "', so the two stay apart. Look for a reused address in 'join' or among the failed "
-         "members. 'rollcall join' would merge them, and one would lose its groups";
+std::string foreign_cluster_text(const ClusterClaim& own, const ClusterClaim& other,
+                                 const std::string& name) {
+  const std::string id = other.id.is_nobody() ? "" : " (id " + to_text(other.id) + ")";
+  if (succeeds(other.id, own.id)) {
+    return "belongs to a restored or recovered copy of this cluster" + id +
+           ", so the two stay apart. Stop the one that you do not want, and empty its data "
+           "directories";
+  }
+  if (are_related(other.id, own.id)) {
+    return "belongs to the cluster that this one was restored or recovered from" + id +
+           ", so the two stay apart. Stop the one that you do not want, and empty its data "
+           "directories";
+  }
+  return "belongs to another cluster that is also called '" + name + "'" + id +
+         ", so the two stay apart. Look for a wrong address in 'join' or among the failed members. "
+         "To move a machine to another cluster, empty its data directory";
 }
 
 }  // namespace rollcall::gossip

@@ -2,71 +2,102 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/address.hpp"
 #include "base/bytes.hpp"
+#include "base/ids.hpp"
+#include "base/time.hpp"
 #include "protocol/wire/messages.hpp"
 
 namespace rollcall::gossip {
 
-/// Tells apart clusters that have the same name, so that a reused address does not merge them.
-///
-/// A cluster gets an id with its first client's write. A member without one takes the first that it
-/// sees. Members with different ids refuse each other, unless the clusters have had a member's name
-/// in common or an operator joins them. Then the lower id holds for both.
+class MemberTable;
+
+/// What a member's record says about its cluster.
+struct ClusterClaim {
+  /// Nobody: it has none yet, or it runs release 0.4 and stores no log.
+  LifeId id = {};
+  /// The 32 bits by which release 0.4 tells clusters apart; 0: none.
+  std::uint32_t short_id = 0;
+  /// The member is alone in a log that nobody has used, and gives that up for any cluster.
+  bool is_tentative = false;
+
+  bool operator==(const ClusterClaim&) const = default;
+  [[nodiscard]] bool is_empty() const { return id.is_nobody() && short_id == 0; }
+  /// Clusters come before tentative logs, which all give way to the lowest of them.
+  [[nodiscard]] bool outweighs(const ClusterClaim& other) const;
+  [[nodiscard]] bool contradicts(const ClusterClaim& other) const;
+};
+
+/// How another cluster was met, from the weakest to the strongest sign that the two belong
+/// together.
+enum class Contact : std::uint8_t {
+  chance,
+  asks,    // it asks to join this member, or looks for a member with this one's name
+  answers  // this member has asked to join it
+};
+
+/// Another cluster with the same name and key, and the member of it that was heard last.
+struct OtherCluster {
+  ClusterClaim claim;
+  std::string member;
+  Address address;
+  Instant first_heard{};
+  Instant last_heard{};
+  Contact contact = Contact::chance;
+};
+
+/// Which cluster this member belongs to, and which others it has met. Members with different ids
+/// refuse each other, by whatever path they meet.
 ///
 /// It guards against accidents; only a key keeps out an attacker.
 ///
-/// Limits: the latest names_max names.
-/// Source: PROTOCOL.md, "Clusters with the same name".
+/// Limits: the latest others_max other clusters.
+/// Source: PROTOCOL.md, "The cluster's id".
 class Lineage {
  public:
   static constexpr std::string_view tag = "rollcall.lineage";
-  static constexpr std::size_t names_max = 1024;
+  static constexpr std::size_t others_max = 8;
+  /// Another cluster is forgotten when it has not been heard for this long.
+  static constexpr Duration other_memory = std::chrono::minutes(1);
 
-  /// What a member advertises; 0 means none.
-  struct Ids {
-    std::uint32_t own = 0;
-    std::uint32_t absorbed = 0;  // tells members that still have it to change over
-    bool operator==(const Ids&) const = default;
-  };
+  /// Gives the log that a member stores, from its tags; nobody if it stores none.
+  using LogOf = LifeId (*)(Bytes tags);
 
-  /// `saved` is an earlier encoded(), or empty.
-  Lineage(std::string_view self, std::string_view saved);
+  /// `saved` is an earlier text(), or empty. `log` is the log in the data directory, or nobody.
+  Lineage(std::string_view saved, const LifeId& log, LogOf log_of);
 
-  /// Does nothing if there is an id already. All members of one log arrive at the same.
-  void establish(const LifeId& log);
-  /// Whether the record has an id, and not this one.
-  [[nodiscard]] bool differs(const wire::Update& record) const;
-  /// For a record that differs: whether its cluster is this one all the same.
-  [[nodiscard]] bool is_related(const wire::Update& record) const;
-  /// Whether the record has this id, and is the first news that it has absorbed another.
-  [[nodiscard]] bool tells_of_merge(const wire::Update& record) const;
-  /// For a record that differs or tells of a merge: its cluster is this one from now on.
-  void merge(const wire::Update& record);
-  /// Notes a listed member, if it has shown that it belongs here; true if the name is new.
-  bool remember(std::string_view name, Bytes tags);
-  /// For a member that has left for good, and may join another cluster; true if it was known.
-  bool forget(std::string_view name);
+  [[nodiscard]] ClusterClaim claim_of(const wire::Update& record) const;
+  /// For a claim that does not contradict this member's: takes over what that lacks.
+  void complete(const ClusterClaim& claim);
+  /// This member follows that log, so it belongs to that log's cluster.
+  void follow(const LifeId& log, bool is_tentative);
+  /// This member is a new machine again.
+  void clear() { own_ = {}; }
 
-  [[nodiscard]] bool is_established() const { return ids_.own != 0; }
-  [[nodiscard]] Ids ids() const { return ids_; }
-  [[nodiscard]] std::string tag_text() const;
-  /// The tag's text, and the hashes of the names in hexadecimal, each after a space.
-  [[nodiscard]] std::string encoded() const;
+  void note_other(const wire::Update& record, Contact contact, Instant now);
+  /// Forgets the clusters that are silent, this member's own, and those whose member has come over.
+  void forget_others(const MemberTable& members, Instant now);
+
+  [[nodiscard]] const ClusterClaim& own() const { return own_; }
+  [[nodiscard]] std::span<const OtherCluster> others() const { return others_; }
+  /// For the tag, and for the data directory.
+  [[nodiscard]] std::string text() const;
 
  private:
-  [[nodiscard]] bool knows(std::string_view name) const;
-
-  std::uint64_t self_;
-  Ids ids_;
-  std::vector<std::uint64_t> names_;  // hashes, the oldest first
+  LogOf log_of_;
+  ClusterClaim own_;
+  std::vector<OtherCluster> others_;  // the one that was heard last is at the end
 };
 
 /// For operators; it follows the member's name or address.
-std::string foreign_cluster_text(const std::string& cluster);
+std::string foreign_cluster_text(const ClusterClaim& own, const ClusterClaim& other,
+                                 const std::string& name);
 
 }  // namespace rollcall::gossip

@@ -178,48 +178,56 @@ void Membership::learn_about_self(const wire::Update& update) {
 
 // --- Others ----------------------------------------------------------------------------------
 
-bool Membership::admit(const wire::Update& record, bool insists) {
-  Lineage* const lineage = context_.config.lineage;
-  if (lineage == nullptr) return true;
-  if (!lineage->differs(record)) {
-    if (lineage->tells_of_merge(record) && objection_to(record).empty()) lineage->merge(record);
-    return true;
-  }
-  if (!insists && !lineage->is_related(record)) return false;
-  if (objection_to(record).empty()) lineage->merge(record);
-  foreign_since_.reset();
-  return true;
+bool Membership::is_foreign(const wire::Update& record) const {
+  const Lineage* const lineage = context_.config.lineage;
+  return lineage != nullptr && lineage->own().contradicts(lineage->claim_of(record));
 }
 
 bool Membership::may_be_foreign(const LifeId& life) const {
   const Lineage* const lineage = context_.config.lineage;
-  return lineage != nullptr && lineage->is_established() && !context_.table.find(life);
+  return lineage != nullptr && !lineage->own().is_empty() && !context_.table.find(life);
 }
 
-/// The warning waits a moment: the other side may yet find a name in common.
-void Membership::keep_out(const wire::Update& foreign) {
-  constexpr Duration patience = std::chrono::seconds(3);
-  constexpr Duration again_after = std::chrono::minutes(10);
+bool Membership::is_uninvited(const wire::Update& record, const LifeId& sender) const {
+  const Lineage* const lineage = context_.config.lineage;
+  if (lineage == nullptr || context_.table.find(sender)) return false;
+  const bool is_new = lineage->own().is_empty();
+  if (is_new && (is_sought_ || record.name == context_.config.name)) return false;
+  // Without tags, a record does not say which cluster it is of, and both may have its name.
+  if (!record.has_tags) return !context_.table.find(record.life.id);
+  return !context_.table.find(record.name) && lineage->claim_of(record).is_empty() != is_new;
+}
+
+bool Membership::must_not_choose(const wire::Update& record) const {
+  const Lineage* const lineage = context_.config.lineage;
+  return do_seeds_disagree_ && lineage->own().is_empty() && !lineage->claim_of(record).is_empty();
+}
+
+void Membership::keep_out(const wire::Update& foreign, Contact contact) {
   ++context_.counters.wrong_cluster;
+  if (!is_live(foreign.state) || !objection_to(foreign).empty()) return;
   // It was let in while it was new, and has chosen the other cluster since.
   const auto slot = context_.table.find(foreign.life.id);
-  if (slot && !context_.is_self(*slot) && is_live(context_.table.at(*slot).state) &&
-      objection_to(foreign).empty()) {
-    force_out(*slot);
-  }
-  if (!foreign_since_) foreign_since_ = context_.now;
-  if (context_.now < std::max(*foreign_since_ + patience, next_foreign_warning_)) return;
-  next_foreign_warning_ = context_.now + again_after;
-  context_.warn(std::string(foreign.name) + " at " + to_text(foreign.address) + " " +
-                foreign_cluster_text(context_.config.cluster));
+  if (slot && !context_.is_self(*slot) && is_live(context_.table.at(*slot).state)) force_out(*slot);
+  if (slot || is_sought_) contact = std::max(contact, Contact::asks);
+  context_.config.lineage->note_other(foreign, contact, context_.now);
 }
 
 void Membership::learn(const wire::Update& update, Provenance provenance) {
+  const bool is_own_name = update.name == context_.config.name;
+  if (is_own_name && update.life != context_.self_record().life) is_sought_ = true;
   // The end of an earlier life keeps the lineage of its time, and blocks the name until this member
   // supersedes it.
-  const bool is_own_end = update.name == context_.config.name && is_final(update.state);
-  if (!admit(update) && !is_own_end) return keep_out(update);
-  if (update.name == context_.config.name) return learn_about_self(update);
+  if (!is_own_name || !is_final(update.state)) {
+    if (is_foreign(update)) return keep_out(update);
+    if (must_not_choose(update)) return;
+    Lineage* const lineage = context_.config.lineage;
+    const bool may_choose = lineage != nullptr && lineage->own().id.is_nobody();
+    if (may_choose && is_live(update.state) && objection_to(update).empty()) {
+      lineage->complete(lineage->claim_of(update));
+    }
+  }
+  if (is_own_name) return learn_about_self(update);
   const auto known = context_.table.find(update.name);
   if (known) {
     learn_known(*known, update, provenance);
@@ -450,6 +458,20 @@ void Membership::forget_living() {
   for (const Slot slot : context_.table.slots()) {
     // The dead stay known: whoever lets this node in again may not have heard of them.
     if (context_.is_self(slot) || is_final(context_.table.at(slot).state)) continue;
+    gossip_.forget(slot);
+    context_.table.erase(slot);
+  }
+}
+
+void Membership::forget_all() {
+  is_sought_ = false;
+  for (const Slot slot : context_.table.slots()) {
+    if (context_.is_self(slot)) continue;
+    Record record = context_.table.at(slot);
+    if (is_live(std::exchange(record.state, State::left))) {
+      context_.publish(EventKind::member_leave, record);
+    }
+    context_.publish(EventKind::member_reap, record);
     gossip_.forget(slot);
     context_.table.erase(slot);
   }

@@ -9,6 +9,7 @@
 #include "protocol/gossip/context.hpp"
 #include "protocol/gossip/detector/detector.hpp"
 #include "protocol/gossip/dissemination/gossip.hpp"
+#include "protocol/gossip/membership/lineage.hpp"
 
 namespace rollcall::gossip {
 
@@ -57,11 +58,19 @@ class Membership {
   void forget_living();
 
   void learn(const wire::Update& update, Provenance provenance);
-  /// False for a member of another cluster with this name (lineage.hpp), unless an operator
-  /// `insists`.
-  bool admit(const wire::Update& record, bool insists = false);
-  /// For a record that was not admitted.
-  void keep_out(const wire::Update& foreign);
+  /// Forgets all others, because this node has gone over to another cluster.
+  void forget_all();
+  /// Whether the record is of another cluster with this name (lineage.hpp).
+  [[nodiscard]] bool is_foreign(const wire::Update& record) const;
+  /// For such a record.
+  void keep_out(const wire::Update& foreign, Contact contact = Contact::chance);
+  /// Whether a stranger's record would bring a new machine and a cluster together although neither
+  /// has asked for that, as when a cluster looks for a lost member at a reused address.
+  [[nodiscard]] bool is_uninvited(const wire::Update& record, const LifeId& sender) const;
+  /// Whether this node is new, and the record is of a cluster while its seeds name several.
+  [[nodiscard]] bool must_not_choose(const wire::Update& record) const;
+  void set_seeds_disagree(bool do_disagree) { do_seeds_disagree_ = do_disagree; }
+  [[nodiscard]] bool do_seeds_disagree() const { return do_seeds_disagree_; }
   /// Whether that life is unknown, and so may be of such a cluster.
   [[nodiscard]] bool may_be_foreign(const LifeId& life) const;
   /// Why that member cannot be let in; empty: it can.
@@ -104,8 +113,9 @@ class Membership {
   Gossip& gossip_;
   MembershipListener& listener_;
   Instant next_warning_{};
-  std::optional<Instant> foreign_since_;  // of the refusals that were not reported yet
-  Instant next_foreign_warning_{};
+  bool do_seeds_disagree_ = false;
+  /// Another cluster, or any while this node has none, has a record of this node's name.
+  bool is_sought_ = false;
   Instant next_reap_ = never;
 };
 

@@ -37,6 +37,7 @@ void read_advertisement(const gossip::Record& record, consensus::Peer& peer) {
   peer.applies_version_4 = vote->applies_version_4;
   peer.applies_version_5 = vote->applies_version_5;
   peer.applies_version_6 = vote->applies_version_6;
+  peer.applies_version_7 = vote->applies_version_7;
   peer.avoids_leading = vote->avoids_leading;
 }
 

@@ -16,7 +16,10 @@ Duration copy_interval(Duration time_per_member, const gossip::Node& node) {
                   consensus::Timing::copy_interval_max);
 }
 
-LogBridge::LogBridge(Context& context, bool has_log) : Extension(context), has_log_(has_log) {}
+LogBridge::LogBridge(Context& context, const LineageKeeper& lineage, bool has_log)
+    : Extension(context),
+      lineage_(lineage),
+      has_log_(has_log) {}
 
 bool LogBridge::on_command(CommandId id, const Command& command) {
   if (const auto* const advertisement = std::get_if<Advertisement>(&command)) {
@@ -111,6 +114,8 @@ void LogBridge::after_input(std::span<const gossip::Slot> changed) {
   const std::size_t present = live > 1 || node.join_trouble().is_own_seed ? live : 0;
   const bool lacks_seeds = node.seed_count() > 0 && 2 * present <= node.seed_count();
   if (std::exchange(lacks_seeds_, lacks_seeds) != lacks_seeds) are_peers_new_ = true;
+  const std::pair clusters(lineage_.own().id, lineage_.other_cluster());
+  if (std::exchange(clusters_, clusters) != clusters) are_peers_new_ = true;
   if (!are_peers_new_) return;
   const Phase phase = node.phase();
   has_looked_ = has_looked_ || (phase != Phase::starting && phase != Phase::joining &&
@@ -143,6 +148,8 @@ void LogBridge::after_input(std::span<const gossip::Slot> changed) {
   consensus::Peers peers = peers_.list();
   if (const consensus::Peer* const listed = peers.find(node.config().name)) {
     consensus::Peer self = *listed;
+    self.cluster = clusters.first;
+    self.other_cluster = clusters.second;
     self.is_cut_off = is_cut_off;
     self.lacks_seeds = lacks_seeds;
     self.awaits_members = has_batches;

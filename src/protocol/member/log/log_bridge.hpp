@@ -4,6 +4,7 @@
 
 #include "protocol/member/extension.hpp"
 #include "protocol/member/log/agent_peers.hpp"
+#include "protocol/member/log/lineage_keeper.hpp"
 
 namespace rollcall::member {
 
@@ -16,7 +17,7 @@ Duration copy_interval(Duration time_per_member, const gossip::Node& node);
 class LogBridge final : public Extension {
  public:
   /// Without a log, no PublishPeers is ever asked for.
-  LogBridge(Context& context, bool has_log);
+  LogBridge(Context& context, const LineageKeeper& lineage, bool has_log);
 
   bool on_command(CommandId id, const Command& command) override;
   void after_input(std::span<const gossip::Slot> changed) override;
@@ -30,7 +31,9 @@ class LogBridge final : public Extension {
   void note_changes(std::span<const gossip::Slot> changed);
   void set_tags(CommandId id, Tags tags);
 
+  const LineageKeeper& lineage_;
   bool has_log_;
+  std::pair<LifeId, LifeId> clusters_;  // its own, and the one that it could go over to
   consensus::LogId persisted_log_;
   std::optional<Advertisement> advertised_;
   bool anticipates_log_ = false;

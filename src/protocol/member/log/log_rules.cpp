@@ -14,9 +14,8 @@ namespace raft = consensus::raft;
 
 consensus::ReplicaConfig replica_config(consensus::ReplicaConfig wanted,
                                         const LogDirectory& directory) {
-  const bool may_be_lost = directory.stored_log.is_nobody() && !directory.has_left_a_log;
-  if (may_be_lost) wanted.lost_log = directory.kept_log;
-  wanted.ended = directory.ended;
+  if (directory.stored_log.is_nobody()) wanted.lost_log = directory.kept_log;
+  if (!directory.ended.empty()) wanted.left = directory.ended.back();
   wanted.raft.self = directory.voter;
   if (directory.voter == raft::VoterId::nobody) {
     wanted.begins_alone = false;
@@ -37,7 +36,11 @@ std::uint16_t members_expected(const consensus::ReplicaConfig& config) {
 Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t expects,
                                bool votes_from_memory) {
   const raft::Raft* const own = replica.raft();
-  if (own == nullptr) return {.log = replica.log(), .has_seen_fork = replica.has_seen_fork()};
+  if (own == nullptr) {
+    return {.log = replica.log(),
+            .has_seen_fork = replica.has_seen_fork(),
+            .followed_log = replica.log()};
+  }
   const bool has_entries = own->stored() > raft::Index::none;
   const bool follows = !has_entries && !replica.announced_log().is_nobody();
   return {.voter = raft::number(own->config().self),
@@ -51,7 +54,9 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .is_preferred = replica.config().is_preferred,
           .relays = true,
           .cannot_store = own->store_failing(),
-          .has_seen_fork = replica.has_seen_fork()};
+          .has_seen_fork = replica.has_seen_fork(),
+          .followed_log = replica.announced_log(),
+          .is_tentative = replica.is_tentative()};
 }
 
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
@@ -60,9 +65,10 @@ Advertisement with_agreement(Advertisement of_log, const consensus::AgreementCon
   of_log.applies_version_4 = true;
   of_log.applies_version_5 = true;
   of_log.applies_version_6 = true;
+  of_log.applies_version_7 = true;
   of_log.avoids_leading = config.avoids_leading;
   if (agreement.stopped_at() != never) of_log.cannot_apply = true;
-  if (agreement.registry().groups().size() > 1) of_log.written_log = log;
+  if (of_log.voter == 0) of_log.followed_log = log;  // etcd has it
   return of_log;
 }
 

@@ -25,8 +25,6 @@ struct LogDirectory {
   /// The log that rollcall.db named when the process started.
   consensus::LogId kept_log;
   std::vector<consensus::EndedLog> ended;
-  /// This process has left a log for another, so raft.db is empty for a reason.
-  bool has_left_a_log = false;
 };
 
 /// The configuration that the options ask for, restricted to what the directory allows.

@@ -53,6 +53,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.applies_version_4) text += '4';
   if (vote.applies_version_5) text += '5';
   if (vote.applies_version_6) text += '6';
+  if (vote.applies_version_7) text += '7';
   if (vote.avoids_leading) text += 'n';
   if (vote.cannot_store) text += 'd';
   if (vote.has_seen_fork) text += 'f';
@@ -87,6 +88,7 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .applies_version_4 = flags.contains('4'),
                        .applies_version_5 = flags.contains('5'),
                        .applies_version_6 = flags.contains('6'),
+                       .applies_version_7 = flags.contains('7'),
                        .avoids_leading = flags.contains('n'),
                        .cannot_store = flags.contains('d'),
                        .has_seen_fork = flags.contains('f'),

@@ -32,12 +32,14 @@ struct Advertisement {
   bool applies_version_4 = false;
   bool applies_version_5 = false;
   bool applies_version_6 = false;
+  bool applies_version_7 = false;
   bool avoids_leading = false;
   bool cannot_store = false;
   bool has_seen_fork = false;
   bool cannot_apply = false;
-  /// Not in the tag: the log that it follows, once clients have written to it.
-  consensus::LogId written_log = {};
+  /// Not in this tag: the log that it follows, and consensus::Replica::is_tentative().
+  consensus::LogId followed_log = {};
+  bool is_tentative = false;
 
   bool operator==(const Advertisement&) const = default;
 };

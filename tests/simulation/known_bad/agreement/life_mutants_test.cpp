@@ -29,7 +29,7 @@ constexpr BadLife bad_lives[] = {
     {LifeMutant::begins_unasked, found_together, "a second log was begun"},
     {LifeMutant::drops_voters, stop_each_of_three, "a voter has lost its vote"},
     {LifeMutant::ready_at_once, update_beside_a_failed_voter, "the update ended the majority"},
-    {LifeMutant::no_log_gives_way, run_meeting, "both logs go on"},
+    {LifeMutant::admits_strangers, run_neighbours, "of another cluster"},
 };
 static_assert(std::size(bad_lives) == mutant_count<LifeMutant>);
 
