@@ -35,11 +35,22 @@ def write(host: Host, key: str, value: str, timeout_seconds: int = 2) -> int | N
     return event.view
 
 
+def create_registers(host: Host) -> int:
+    """Returns their first view. Its number comes from the clock, so no watch can ask for it."""
+    view = write(host, KEYS[0], "first", timeout_seconds=30)
+    assert view is not None, f"{host} did not take the first write"
+    _, group = host.ask("GET", f"/v1/groups/{REGISTERS}")
+    written = values_of(group["members"])
+    host.history.add(View(host.name, time.monotonic(), REGISTERS, group["view"], group["index"],
+                          list(written), written))
+    return view
+
+
 class Clients:
-    def __init__(self, host: Host) -> None:
+    def __init__(self, host: Host, first_view: int) -> None:
         self.host, self._history = host, host.history
         # The last view of each watch.
-        self.http_views = {REGISTERS: 0, "cluster": 0}
+        self.http_views = {REGISTERS: first_view, "cluster": 0}
         self.python_view = 0
         self._values = itertools.count()
         self.requests, self.watches = Loops(self._history), Loops(self._history)

@@ -14,7 +14,7 @@ import checks
 import healing
 import loops
 import schedule
-from clients import Clients
+from clients import Clients, create_registers
 from history import Error, Healing, History
 from host import HTTP, Host, daemons_of, prepare, stop
 from machines import run
@@ -88,7 +88,8 @@ class Trial:
         with self._hosts[0].network.entered():
             run(PROGRAM, "bootstrap", "--http", HTTP, "--timeout", "1m")
         healing.wait_out(lambda: healing.incomplete(self._hosts))
-        self._clients = [Clients(host) for host in self._hosts]
+        first_view = create_registers(self._hosts[0])
+        self._clients = [Clients(host, first_view) for host in self._hosts]
         self._await_answers()
 
     def _fill_log(self) -> None:
