@@ -192,10 +192,10 @@ bool Channel::authorise(std::size_t agent, http::ClientRequest& request, const O
 
 void Channel::fetch(std::size_t agent, http::ClientRequest request, Duration timeout,
                     OnReply done) {
-  agents_.cluster().prepare(request, agents_.server(agent));
-  const auto on_error = [this, agent, done, sent = request.cluster,
+  const OwnCluster::Attempt attempt = agents_.cluster().prepare(request, agents_.server(agent));
+  const auto on_error = [this, agent, done, attempt,
                          is_read = request.method == "GET"](const http::ClientError& error) {
-    agents_.cluster().on_failure(agent, sent);
+    agents_.cluster().on_failure(attempt);
     Refusal refusal = refusal_of(error, agents_.server(agent), is_read);
     if (error.status == 401) connection_.close();  // so that the default token is read again
     if (may_be_fault_of_agent(error)) agents_.on_failure(agent, refusal.error.code);
@@ -219,10 +219,10 @@ void Channel::follow(std::size_t agent, std::string target,
 
 void Channel::follow(std::size_t agent, http::ClientRequest request,
                      const http::FollowTimeouts& timeouts, Reader reader) {
-  agents_.cluster().prepare(request, agents_.server(agent));
-  const auto on_error = [this, agent, sent = request.cluster,
+  const OwnCluster::Attempt attempt = agents_.cluster().prepare(request, agents_.server(agent));
+  const auto on_error = [this, agent, attempt,
                          on_end = reader.on_end](const http::ClientError& error) {
-    agents_.cluster().on_failure(agent, sent);
+    agents_.cluster().on_failure(attempt);
     Refusal refusal = refusal_of(error, agents_.server(agent), /*is_read=*/true);
     // An agent that only refuses streams still serves leases.
     if (error.status == 0 && error.code != http::ClientErrorCode::exhausted) {

@@ -71,10 +71,10 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
     server.listed = {routing_->list, index, is_last ? Duration::zero() : failover_connect_timeout};
     const Token token = token_(server);
     request.token = token.value_or("");
-    routing_->cluster.prepare(request, server);
+    const OwnCluster::Attempt attempt = routing_->cluster.prepare(request, server);
     Result<T> result = token ? send(server) : std::unexpected(token.error());
     if (result) return result;
-    routing_->cluster.on_failure(index, request.cluster);
+    routing_->cluster.on_failure(attempt);
     if (routing_->cluster.is_gone()) {
       index = tried = 0;
       routing_->start = 0;

@@ -7,6 +7,7 @@ import json
 import shutil
 import signal
 import sys
+import time
 import unittest
 from typing import Any
 
@@ -28,6 +29,12 @@ while True:
         print(repr(error))
     print("ended")
     time.sleep(0.1)
+"""
+SERVER = """
+import rollcall, time
+with rollcall.Client().serving("web", 80, check_port=False, ttl=2):
+    print("serving")
+    time.sleep(600)
 """
 
 
@@ -67,6 +74,24 @@ class OwnCluster(unittest.TestCase):
         self.lose_disk(machine)
         machine.start()
         eventually(lambda: machine.run(PROGRAM, "status").wait() == 0)
+
+    def restore(self, originals: list[Machine], at: Machine) -> None:
+        """Starts a copy of a cluster, without seeds. The other originals then run again."""
+        backup = self.rig.directory / "backup"
+        self.operate(originals[0], "backup", backup)
+        others = [one for one in originals if one is not at]
+        for machine in others:
+            machine.stop(signal.SIGKILL)  # or `restore` would refuse
+        self.lose_disk(at)
+        at.key.write_bytes(originals[0].key.read_bytes())
+        self.operate(at, "restore", backup, "--data-dir", at.directory / "data",
+                     "--key-file", at.key)
+        at.start()
+        at.client()
+        for machine in others:
+            machine.start()
+        for machine in others:
+            machine.client()
 
     def test_an_agent_names_its_cluster_and_refuses_the_clients_of_another(self) -> None:
         own, other = id_of(self.own), id_of(self.other)
@@ -166,18 +191,60 @@ class OwnCluster(unittest.TestCase):
     def test_a_client_goes_on_after_a_restore_although_an_agent_stays_down(self) -> None:
         leader = self.run_at([self.own, self.other], sys.executable, "-uc", LEADER)
         before = leader.token()
-        backup = self.rig.directory / "backup"
-        self.operate(self.own, "backup", backup)
         self.other.stop()
         self.addCleanup(self.other.start)
 
-        self.lose_disk(self.own)
-        self.operate(self.own, "restore", backup, "--data-dir", self.own.directory / "data",
-                     "--key-file", self.own.key)
-        self.own.start()
+        self.restore([self.own], at=self.own)
 
         self.assertGreater(int(leader.says(r"(?s)token \d+.*token (\d+)\n")[1]), before)
-        self.assertNotIn("another cluster", leader.said())
+        self.assertEqual(leader.said().count("following the restored"), 1, leader.said())
+
+    def test_services_and_commands_go_on_after_a_restore_although_an_agent_stays_down(self) -> None:
+        both = [self.own, self.other]
+        server = self.run_at(both, sys.executable, "-uc", SERVER)
+        watcher = self.run_at(both, PROGRAM, "group", "watch", "db")
+        self.own.client().join_group("db", "friend")
+        server.says("serving")
+        watcher.says("friend")
+        self.other.stop()
+        self.addCleanup(self.other.start)
+
+        self.restore([self.own], at=self.own)
+
+        reader = self.own.client()
+        eventually(lambda: reader.lookup("web"), server.said)
+        reader.join_group("db", "newcomer")
+        watcher.says("newcomer")
+
+    def test_a_copy_refuses_the_clients_of_the_original_and_offers_its_id(self) -> None:
+        self.restore([self.own], at=self.other)
+
+        status, named, body = ask(self.other, "GET", "/v1/members", id_of(self.own))
+
+        self.assertEqual((status, named), (421, id_of(self.other)))
+        self.assertEqual(body["error"]["code"], "related-cluster")
+
+    def test_a_client_stays_out_of_a_rehearsed_restore_while_its_cluster_answers(self) -> None:
+        first, second, third = self.rig.cluster(3)
+        self.restore([first, second, third], at=self.other)
+        agents = [first, self.other, third]
+        with second.client().lock("job", ttl=60), second.client().lock("cron", ttl=60):
+            library = self.run_at(agents, sys.executable, "-uc", LEADER)
+            command = self.run_at(agents, PROGRAM, "group", "lead", "cron", "--ttl", "2s", "--",
+                                  "sh", "-c", "echo working; exec sleep 600")
+            eventually(lambda: len(second.ids("job")) == len(second.ids("cron")) == 2)
+
+            first.agent.send_signal(signal.SIGSTOP)
+            time.sleep(6)  # twice as long as a client searches for its own cluster
+            first.agent.send_signal(signal.SIGCONT)
+
+            self.assertEqual((self.other.ids("job"), self.other.ids("cron")), ([], []))
+            self.assertNotRegex(library.said(), r"token \d")
+            for program in (library, command):
+                program.says(f"the agent at {self.other.http} is in another cluster")
+        self.assertNotIn("following the restored", library.said() + command.said())
+        library.token()
+        command.says("working")
 
 
 if __name__ == "__main__":

@@ -304,7 +304,7 @@ void Connection::proceed() {
   request_.presence = may_be_join ? presence_on(socket_.native_handle()) : Presence::waiting;
   if (state_ == State::closed) request_.presence = Presence::gone;
   request_.unix_socket = listener_ == Listener::tcp ? -1 : socket_.native_handle();
-  // A client would take an id that its own was never compared with for that of a successor.
+  // A client would drop the answer if this agent got a log with another id in the meantime.
   may_name_cluster_ = !request_.header(cluster_header) || !host_.cluster().empty();
   host_.on_request(*this, request_);
   recycle(request_);

@@ -29,9 +29,8 @@ std::string_view ClusterGate::id() {
   return id_;
 }
 
-/// A restored or recovered cluster takes over the clients of the other, unless that still runs.
-bool ClusterGate::serves_clients_of(std::string_view clients_id) const {
-  if (clients_id == id_) return true;
+/// Only the client can tell whether its cluster still runs out of this agent's hearing.
+bool ClusterGate::may_take_over_clients_of(std::string_view clients_id) const {
   const auto other = parse_life_id(clients_id);
   return other && are_related(*other, log_.value_or(LifeId{})) &&
          !std::ranges::contains(read_others_(), clients_id, &OtherCluster::id);
@@ -39,15 +38,15 @@ bool ClusterGate::serves_clients_of(std::string_view clients_id) const {
 
 std::optional<http::Response> ClusterGate::objection(std::string_view clients_id) {
   const std::string_view own_id = id();
-  if (own_id.empty() ? log_.has_value() : serves_clients_of(clients_id)) {
-    return std::nullopt;
-  }
+  if (own_id.empty() ? log_.has_value() : clients_id == own_id) return std::nullopt;
+  const bool is_offer = may_take_over_clients_of(clients_id);
   const std::string own = own_id.empty() ? "a cluster without a Raft log" : "the cluster " + id_;
-  return http::error_response({.status = 421,
-                               .code = other_cluster_code,
-                               .message = "this agent belongs to " + own +
-                                          ", but the client to the cluster " + shown(clients_id),
-                               .field = std::string(cluster_header)});
+  return http::error_response(
+      {.status = 421,
+       .code = is_offer ? related_cluster_code : other_cluster_code,
+       .message = "this agent belongs to " + own + ", but the client to the cluster " +
+                  shown(clients_id) + (is_offer ? "; a restore or a recovery separates them" : ""),
+       .field = std::string(cluster_header)});
 }
 
 void ClusterGate::handle(const http::Request& request, const http::Responder& responder,

@@ -37,7 +37,7 @@ class ClusterGate {
               const http::Router& router);
 
  private:
-  [[nodiscard]] bool serves_clients_of(std::string_view clients_id) const;
+  [[nodiscard]] bool may_take_over_clients_of(std::string_view clients_id) const;
   /// Empty also while this agent waits for its log.
   std::optional<http::Response> objection(std::string_view clients_id);
 
