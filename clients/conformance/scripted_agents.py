@@ -97,10 +97,12 @@ class ScriptedAgents:
         self.bells: dict[tuple[int, str], Exchange] = {}
         #: The id of each agent's cluster. One without an id is like an agent of 0.4.0.
         self.clusters: dict[int, str] = {}
-        #: The clusters whose clients every agent serves, as after a restore.
+        #: The clusters to whose clients every agent offers its own id, as after a restore.
         self.predecessors: set[str] = set()
         #: These agents close each connection without an answer, and record nothing.
         self.down: set[int] = set()
+        #: These agents answer every request with 503.
+        self.without_quorum: set[int] = set()
         #: The agents that have refused a request as one of another cluster, once for each.
         self.refusals: list[int] = []
         self._stage = stage
@@ -196,11 +198,14 @@ class ScriptedAgents:
             match exchange.method, exchange.path:
                 case _ if agent in self.down:
                     exchange.hang_up()
-                case _ if exchange.cluster and shown not in {exchange.cluster, *self.predecessors}:
+                case _ if exchange.cluster and shown != exchange.cluster:
                     self.log(agent, f"< {exchange.method} {exchange.path} of {shown} > 421")
                     self.refusals.append(agent)
-                    refusal = error(421, "other-cluster", "this agent belongs to another cluster")
+                    code = "related-cluster" if shown in self.predecessors else "other-cluster"
+                    refusal = error(421, code, "this agent belongs to another cluster")
                     exchange.write(http_server.response(421, refusal))
+                case _ if agent in self.without_quorum:
+                    exchange.write(http_server.response(503, error(503, "no-quorum", "no leader")))
                 case "POST", "/v1/leases":
                     self._on_calls(agent, exchange)
                 case "GET", "/v1/watches":

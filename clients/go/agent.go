@@ -168,22 +168,22 @@ func (a *agent) send(ctx context.Context, r request) (io.ReadCloser, *failure) {
 	if r.wantsHeartbeats {
 		out.Header.Set("X-Rollcall-Heartbeat", "1s")
 	}
-	sent := a.cluster.idFor(a)
-	if sent != "" {
-		out.Header.Set(clusterHeader, sent)
+	asked := a.cluster.begin(a)
+	if asked.sent != "" {
+		out.Header.Set(clusterHeader, asked.sent)
 	}
 	response, err := a.pools[r.pool].RoundTrip(out)
 	if err != nil {
-		a.cluster.accepts(a, sent, 0, "")
+		a.cluster.accepts(asked, 0, "")
 		return nil, a.unanswered(ctx, err, isConnected.Load())
 	}
 	told := response.Header.Get(clusterHeader)
-	if !a.cluster.accepts(a, sent, response.StatusCode, told) {
+	if !a.cluster.accepts(asked, response.StatusCode, told) {
 		response.Body.Close()
 		return nil, a.unavailable("the agent at %s belongs to another cluster", a.name)
 	}
 	if r.cluster != nil {
-		*r.cluster = cmp.Or(told, sent)
+		*r.cluster = cmp.Or(told, asked.sent)
 	}
 	if r.isStale != nil {
 		*r.isStale = response.Header.Get("X-Rollcall-Stale") != ""
@@ -201,8 +201,8 @@ func (a *agent) send(ctx context.Context, r request) (io.ReadCloser, *failure) {
 		return nil, a.stranger(response.StatusCode)
 	}
 	a.hasReached.Store(true)
-	if refusal.Error.Code == otherCluster {
-		a.cluster.onRefusal(a, sent, refusal.Error.Message)
+	if isOtherCluster(refusal.Error.Code) {
+		a.cluster.onRefusal(asked, told, refusal.Error)
 	}
 	return nil, a.failureOf(response.StatusCode, refusal.Error)
 }

@@ -78,11 +78,11 @@ func (a *agents) returnToFirst() {
 }
 
 // askOthers is for a caller that uses only the first agent, and that this one has refused as of
-// another cluster. It finds out whether all do.
+// another cluster. It finds out whether any is still in the client's.
 func (a *agents) askOthers(ctx context.Context) {
 	probe := request{pool: otherPool, method: http.MethodGet, path: "/healthz", timeout: time.Second}
 	for _, other := range a.all[1:] {
-		if failed := other.ask(ctx, probe, json.Valid); failed == nil || failed.code != otherCluster {
+		if ctx.Err() != nil || other.ask(ctx, probe, json.Valid) == nil {
 			return
 		}
 	}

@@ -77,7 +77,7 @@ func (a *agent) failureOf(status int, detail errorDetail) *failure {
 	f.code = detail.Code
 	switch {
 	case status < 400 || status >= 500 || status == http.StatusRequestTimeout:
-	case detail.Code == otherCluster:
+	case isOtherCluster(detail.Code):
 		f.isUnsent = true
 	case detail.Code == "unknown-stream":
 		f.message = "the agent at " + a.name + " " + unknownStream

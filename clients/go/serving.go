@@ -108,7 +108,7 @@ func (s *Serving) register(ctx context.Context) (*registration, *failure) {
 		path: "/v1/self/serving", body: s.body, timeout: serviceTimeout}, "serving", r)
 	if failed != nil {
 		r.close()
-		if failed.code == otherCluster {
+		if isOtherCluster(failed.code) {
 			s.agents.askOthers(ctx)
 		}
 		return nil, failed
@@ -150,7 +150,7 @@ func (s *Serving) keep(ctx context.Context, r *registration) {
 	defer context.AfterFunc(r.open, cancel)()
 	for pause := s.ttl / 4; sleep(wanted, pause); {
 		failed := s.agent.ask(wanted, renewal, json.Valid)
-		if failed != nil && (failed.code == "unknown-stream" || failed.code == otherCluster) {
+		if failed != nil && (failed.code == "unknown-stream" || isOtherCluster(failed.code)) {
 			return
 		}
 		s.warn(wanted, failed)

@@ -1,13 +1,16 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """A list of agents that leads to two clusters, or to a cluster that is no longer the same."""
-from expectations import expect, until
+from expectations import expect, now, until
 from misbehaviour import keep_in, lose_answer
 from registry import scripted
-from scripted_agents import Request, ScriptedAgents
+from scripted_agents import Hold, Request, ScriptedAgents
 from stage import Stage
 
 from .steps import renewed
+
+#: How long a client must try to reach its own cluster before it follows a copy.
+SEARCH_SECONDS = 3
 
 
 @scripted()
@@ -53,14 +56,35 @@ async def a_late_answer_of_another_cluster_grants_nothing(stage: Stage) -> None:
     expect("ticket" not in late_hold.calls[1].fields, "it has taken another cluster's answer")
 
 
-@scripted()
-async def the_id_of_a_restored_cluster_replaces_the_former(stage: Stage) -> None:
-    agents = await ScriptedAgents.start(stage)
-    agents.clusters = {0: "Former"}
+async def _with_a_copy(stage: Stage) -> tuple[ScriptedAgents, Hold]:
+    """The second of three agents is in a restored copy of the cluster."""
+    agents = await ScriptedAgents.start(stage, 3)
+    agents.clusters, agents.predecessors = {0: "Former", 1: "Restored", 2: "Former"}, {"Former"}
     hold = await agents.hold((await agents.driver()).job("lead", "scheduler"))
     await renewed(hold)
-    agents.clusters, agents.predecessors = {0: "Restored"}, {"Former"}
-    await renewed(hold)
+    return agents, hold
+
+
+def _has_moved(agents: ScriptedAgents) -> bool:
+    return any(call.agent == 1 for hold in agents.holds for call in hold.calls)
+
+
+@scripted()
+async def a_copy_is_not_followed_while_the_own_cluster_answers(stage: Stage) -> None:
+    agents, _ = await _with_a_copy(stage)
+    agents.down, agents.without_quorum = {0}, {2}
+    await until(lambda: agents.refusals, "the client asks the copy")
+    end = now() + 2 * SEARCH_SECONDS
+    await until(lambda: _has_moved(agents) or now() > end, "the time is over")
+    expect(not _has_moved(agents), "it has moved to the copy although its own cluster answers")
+
+
+@scripted()
+async def a_restored_cluster_is_followed_once_the_former_stays_silent(stage: Stage) -> None:
+    agents, _ = await _with_a_copy(stage)
+    agents.down, silent_since = {0, 2}, now()
+    await until(lambda: _has_moved(agents), "the client follows the restored cluster")
+    expect(now() - silent_since >= SEARCH_SECONDS, "it has given its own cluster up too soon")
     shown = agents.requests[-1].exchange.headers.get("x-rollcall-cluster")
     expect(shown == "Restored", f"the client sends the id {shown}")
 

@@ -88,6 +88,23 @@ async def a_service_returns_after_a_new_founding(stage: Stage) -> None:
 
 
 @real("discovery")
+async def a_service_returns_after_a_recovery_although_agents_stay_down(stage: Stage) -> None:
+    cluster = await Cluster.start(stage, 3)
+    agent = cluster.agents[0]
+    port, address = listen(stage, agent)
+    await serve(await cluster.driver(), port, SHORT_TTL)
+    for lost in cluster.agents[1:]:
+        lost.kill()
+    await agent.recover()
+    await agent.ready()
+    agent.kill()
+    (agent.directory / "data/rollcall.db").unlink()  # so that the agent forgets the service
+    agent.start()
+    await agent.ready()
+    await (await cluster.driver(agent.http)).job("watch-service", "checkout").shows(address)
+
+
+@real("discovery")
 async def none_is_not_said_for_could_not_ask(stage: Stage) -> None:
     cluster = await Cluster.start(stage)
     agent, = cluster.agents

@@ -295,9 +295,10 @@ async def work_resumes_after_a_recovery_with_a_larger_token(stage: Stage) -> Non
         await job.started()
     for agent in cluster.agents[1:]:
         agent.kill()
+    floor = max(2**32, *(work.token for job in jobs for work in job.works))
     await cluster.agents[0].recover()
-    await until(lambda: all(job.works[-1].token > 2**32 for job in jobs),
-                "all work starts again, with a token above 2^32")
+    await until(lambda: all(job.works[-1].token > floor for job in jobs),
+                "all work starts again, with a token above 2^32 and all earlier ones")
 
 
 @real("batches", is_large=True)

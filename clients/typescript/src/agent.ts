@@ -6,7 +6,7 @@ import * as tls from 'node:tls';
 import { refuse } from './checks.js';
 import type { Credentials } from './credentials.js';
 import { DeniedError, messageOf } from './errors.js';
-import { type ErrorDetail, Failure, OTHER_CLUSTER } from './failure.js';
+import { type ErrorDetail, Failure, isOtherCluster, RELATED_CLUSTER } from './failure.js';
 import { CLUSTER_HEADER, type OwnCluster } from './own_cluster.js';
 import { onAbort } from './signals.js';
 import { startTimeout } from './time.js';
@@ -132,8 +132,8 @@ export class Agent {
     servedAs: string;
   }> {
     const { cluster } = this.shared;
-    const sent = cluster.idFor(this.name);
-    const outgoing = this.#start(request, sent);
+    const exchange = cluster.begin(this.name);
+    const outgoing = this.#start(request, exchange.sent);
     let response: http.IncomingMessage | undefined;
     const destroy = (why: string): unknown => (response ?? outgoing).destroy(new Error(why));
     let cancelTimeout: (() => void) | undefined;
@@ -153,16 +153,19 @@ export class Agent {
         response.statusCode ?? 0,
         String(response.headers[CLUSTER_HEADER] ?? ''),
       ];
-      if (!cluster.accepts(this.name, sent, status, told)) {
+      if (!cluster.accepts(exchange, status, told)) {
         response.destroy();
         throw new Failure(this.name, `the agent at ${this.name} belongs to another cluster`);
       }
-      if (status === 200) return { response, finish, setTimeoutMs, servedAs: told || sent };
+      if (status === 200)
+        return { response, finish, setTimeoutMs, servedAs: told || exchange.sent };
       const refusal = this.#refusal(status, await this.#readAll(response));
-      if (refusal.code === OTHER_CLUSTER) cluster.onRefusal(this.name, sent, refusal.message);
+      if (isOtherCluster(refusal.code)) {
+        cluster.onRefusal(exchange, refusal.code === RELATED_CLUSTER ? told : '', refusal.message);
+      }
       throw refusal;
     } catch (failure) {
-      if (response === undefined) cluster.accepts(this.name, sent, 0, '');
+      if (response === undefined) cluster.accepts(exchange, 0, '');
       finish();
       throw failure;
     }

@@ -3,7 +3,7 @@
 import { Agent } from './agent.js';
 import { refuse } from './checks.js';
 import type { Credentials } from './credentials.js';
-import { Attempts, type Failure, OTHER_CLUSTER } from './failure.js';
+import { Attempts, type Failure } from './failure.js';
 import type { Logger } from './logger.js';
 import { OwnCluster } from './own_cluster.js';
 import { RETRY_MS, sleep } from './time.js';
@@ -46,15 +46,13 @@ export class Agents {
 
   /**
    * For a caller that uses only the first agent, and that this one has refused as of another
-   * cluster. It finds out whether all do.
+   * cluster. It finds out whether any is still in the client's.
    */
   async askOthers(signal: AbortSignal): Promise<void> {
     const probe = { pool: 'other', method: 'GET', path: '/healthz', timeoutMs: 1000 } as const;
     for (const other of this.#all.slice(1)) {
-      const code = await other
-        .ask({ ...probe, signal }, () => '')
-        .catch((failure: unknown) => (failure as Failure).code);
-      if (code !== OTHER_CLUSTER) return;
+      if (signal.aborted) return;
+      if (await other.ask({ ...probe, signal }, () => true).catch(() => false)) return;
     }
   }
 

@@ -12,7 +12,12 @@ import {
 export const UNKNOWN_STREAM =
   "does not know this client's stream; it has restarted, or is behind a load balancer";
 
-export const OTHER_CLUSTER = 'other-cluster';
+/** The refusal of a restored or recovered cluster, which offers its id. */
+export const RELATED_CLUSTER = 'related-cluster';
+
+export function isOtherCluster(code: string): boolean {
+  return code === 'other-cluster' || code === RELATED_CLUSTER;
+}
 
 export interface ErrorDetail {
   code: string;
@@ -43,7 +48,7 @@ export class Failure extends Error {
     const failure = new Failure(agent, `the agent at ${agent} says: ${message}`);
     failure.code = code;
     if (code === 'unknown-stream') failure.message = `the agent at ${agent} ${UNKNOWN_STREAM}`;
-    failure.isUnsent = code === OTHER_CLUSTER;
+    failure.isUnsent = isOtherCluster(code);
     if (failure.isUnsent) return failure;
     if (status < 400 || status >= 500 || status === 408 || code === 'unknown-stream') {
       return failure;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Agents } from './agents.js';
 import { checkBody, checkKeys, checkTtl } from './checks.js';
-import { type Failure, OTHER_CLUSTER } from './failure.js';
+import { type Failure, isOtherCluster } from './failure.js';
 import { END_TIMEOUT_MS } from './hold.js';
 import type { Logger } from './logger.js';
 import { onAbort, Scope } from './signals.js';
@@ -53,7 +53,7 @@ export class Registrar {
     })
       .finally(unlink)
       .catch(async (failure: unknown) => {
-        if ((failure as Failure).code === OTHER_CLUSTER) await this.agents.askOthers(signal);
+        if (isOtherCluster((failure as Failure).code)) await this.agents.askOthers(signal);
         throw failure;
       });
   }
@@ -85,7 +85,8 @@ export class Registrar {
         }
         pause = this.#intervalMs;
       } catch (error) {
-        if (['unknown-stream', OTHER_CLUSTER].includes((error as Failure).code)) stream.abort();
+        const { code } = error as Failure;
+        if (code === 'unknown-stream' || isOtherCluster(code)) stream.abort();
         if (!wanted.signal.aborted) this.#warn(id, error as Failure);
         pause = RETRY_MS;
       }

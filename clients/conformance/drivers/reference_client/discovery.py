@@ -94,7 +94,7 @@ class Discovery:
         while True:
             with contextlib.suppress(errors.Unavailable):
                 await _attempt(self._first, register())
-            if OWN_CLUSTER.is_refused_by(self._first):  # it must find out whether all refuse
+            if OWN_CLUSTER.is_refused_by(self._first):  # it must find out what the others are
                 for agent in agent_addresses()[1:]:
                     with contextlib.suppress(errors.Error):
                         await _attempt(agent, _ask(agent, "GET", "/healthz"))

@@ -48,8 +48,7 @@ class _Queued:
 
 
 def failure_of(agent: str, status: int, message: str) -> Failed:
-    is_refusal = 400 <= status < 500 and status != 421
-    kind = REFUSALS.get(status, errors.Invalid) if is_refusal else errors.Unavailable
+    kind = REFUSALS.get(status, errors.Invalid) if 400 <= status < 500 else errors.Unavailable
     return Failed(agent, kind(f"the agent at {agent}: {message}"))
 
 

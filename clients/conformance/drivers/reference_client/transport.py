@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The part of HTTP/1.1 that an agent speaks. Python has no asynchronous HTTP client."""
 import asyncio
+import json
 import os
 import ssl
 from collections.abc import AsyncIterator
@@ -38,15 +39,17 @@ class Connection:
 
     async def request(self, method: str, target: str, body: bytes = b"") -> int:
         """Returns the status. Read the body next."""
-        sent, status, told = OWN_CLUSTER.id_for(self.address), 0, ""
+        attempt, status, told, is_offer = OWN_CLUSTER.begin(self.address), 0, "", False
         try:
-            status = await self._exchange(method, target, body, sent)
+            status = await self._exchange(method, target, body, attempt.sent)
             told = self._headers.get("x-rollcall-cluster", "")
+            if status == 421:
+                is_offer = json.loads(await self.body())["error"]["code"] == "related-cluster"
         finally:
-            is_own = OWN_CLUSTER.accepts(self.address, sent, status, told)
-        if not is_own:
+            is_own = OWN_CLUSTER.accepts(attempt, status, told, is_offer)
+        if status == 421 or not is_own:
             raise ConnectionError("this agent belongs to another cluster")
-        self._served_as = told or sent
+        self._served_as = told or attempt.sent
         return status
 
     async def _exchange(self, method: str, target: str, body: bytes, cluster: str) -> int:

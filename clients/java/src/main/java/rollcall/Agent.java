@@ -94,11 +94,11 @@ final class Agent {
   private <T> T ask(Connection connection, Request request, long deadline,
       Function<Reply, T> decoder) throws Failure {
     Timer.Alarm watchdog = abortAfter(deadline - Moment.ticks(), connection);
-    String sent = cluster.idFor(name);
+    OwnCluster.Exchange exchange = cluster.begin(name);
     int status;
     JsonNode body;
     try {
-      status = send(connection, request, sent, "");
+      status = send(connection, request, exchange, "");
       body = readJson(connection);
     } catch (IOException error) {
       throw failureOf(connection, error);
@@ -107,7 +107,7 @@ final class Agent {
     }
     try {
       if (status != 200) {
-        throw refusal(status, body, sent);
+        throw refusal(status, body, exchange, connection.cluster());
       }
       T answer = decoder.apply(
           new Reply(body, connection.isStale(), () -> connection.abort("not needed")));
@@ -138,12 +138,12 @@ final class Agent {
       Timer.Alarm watchdog = abortAfter(timeout, connection);
       try {
         String headers = wantsHeartbeats ? "X-Rollcall-Heartbeat: 1s\r\n" : "";
-        String sent = cluster.idFor(name);
-        int status = send(connection, request, sent, headers);
+        OwnCluster.Exchange exchange = cluster.begin(name);
+        int status = send(connection, request, exchange, headers);
         if (status != 200) {
-          throw refusal(status, readJson(connection), sent);
+          throw refusal(status, readJson(connection), exchange, connection.cluster());
         }
-        servedAs = connection.cluster().isEmpty() ? sent : connection.cluster();
+        servedAs = connection.cluster().isEmpty() ? exchange.sent() : connection.cluster();
         Event first = read();
         if (first == null || !first.name().equals(firstEvent)) {
           throw stranger(status);
@@ -202,17 +202,18 @@ final class Agent {
   }
 
   /** Sends the id of the client's cluster along, unless it is empty. */
-  private int send(Connection connection, Request request, String id, String headers)
-      throws IOException, Failure {
+  private int send(Connection connection, Request request, OwnCluster.Exchange exchange,
+      String headers) throws IOException, Failure {
+    String id = exchange.sent();
     int status;
     try {
       String own = id.isEmpty() ? "" : "X-Rollcall-Cluster: " + id + "\r\n";
       status = transmit(connection, request, own + headers);
     } catch (IOException error) {
-      cluster.accepts(name, id, 0, "");
+      cluster.accepts(exchange, 0, "");
       throw error;
     }
-    if (!cluster.accepts(name, id, status, connection.cluster())) {
+    if (!cluster.accepts(exchange, status, connection.cluster())) {
       connection.abort("another cluster");
       throw unavailable("the agent at " + name + " belongs to another cluster");
     }
@@ -259,14 +260,15 @@ final class Agent {
     }
   }
 
-  private Failure refusal(int status, JsonNode body, String sent) {
+  private Failure refusal(int status, JsonNode body, OwnCluster.Exchange exchange, String told) {
     if (!body.path("error").hasNonNull("code")) {
       return stranger(status);
     }
     hasReached.set(true);
     Failure failure = Failure.of(name, status, body.get("error"));
-    if (failure.code.equals(Failure.OTHER_CLUSTER)) {
-      cluster.onRefusal(name, sent, failure.getMessage());
+    if (Failure.isOtherCluster(failure.code)) {
+      String offered = failure.code.equals(Failure.RELATED_CLUSTER) ? told : "";
+      cluster.onRefusal(exchange, offered, failure.getMessage());
     }
     return failure;
   }

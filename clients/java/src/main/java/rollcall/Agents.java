@@ -51,7 +51,7 @@ final class Agents {
 
   /**
    * For a caller that uses only the first agent, and that this one has refused as of another
-   * cluster. It finds out whether all do.
+   * cluster. It finds out whether any is still in the client's.
    */
   void askOthers() {
     for (Agent other : all.subList(1, all.size())) {
@@ -59,9 +59,7 @@ final class Agents {
         other.ask(new Agent.Request("GET", "/healthz", "", Moment.SECOND), ok -> ok);
         return;
       } catch (Failure failure) {
-        if (!failure.code.equals(Failure.OTHER_CLUSTER)) {
-          return;
-        }
+        // OwnCluster has taken note of it.
       }
     }
   }

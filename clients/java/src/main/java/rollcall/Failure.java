@@ -12,7 +12,8 @@ final class Failure extends Exception {
   static final String UNKNOWN_STREAM =
       "does not know this client's stream; it has restarted, or is behind a load balancer";
 
-  static final String OTHER_CLUSTER = "other-cluster";
+  /** The refusal of a restored or recovered cluster, which offers its id. */
+  static final String RELATED_CLUSTER = "related-cluster";
 
   private static final long serialVersionUID = 1;
 
@@ -42,7 +43,7 @@ final class Failure extends Exception {
     }
     String message = "the agent at " + agent + " says: " + error.path("message").asText();
     Kind kind = status == 409 ? Kind.CONFLICT : Kind.INVALID;
-    if (status < 400 || status >= 500 || status == 408 || code.equals(OTHER_CLUSTER)) {
+    if (status < 400 || status >= 500 || status == 408 || isOtherCluster(code)) {
       kind = Kind.UNAVAILABLE;
     } else if (code.equals("unknown-stream")) {
       kind = Kind.UNAVAILABLE;
@@ -53,8 +54,12 @@ final class Failure extends Exception {
     }
     Failure failure = new Failure(agent, kind, message);
     failure.code = code;
-    failure.isUnsent = code.equals(OTHER_CLUSTER);
+    failure.isUnsent = isOtherCluster(code);
     return failure;
+  }
+
+  static boolean isOtherCluster(String code) {
+    return code.equals("other-cluster") || code.equals(RELATED_CLUSTER);
   }
 
   static Failure tooOld(String agent) {

@@ -106,7 +106,7 @@ public final class Serving implements AutoCloseable {
       return new Registration(connection, agent.new Stream(connection, request, "serving", false));
     } catch (Failure failure) {
       connection.abort("refused");
-      if (failure.code.equals(Failure.OTHER_CLUSTER)) {
+      if (Failure.isOtherCluster(failure.code)) {
         session.agents.askOthers();
       }
       throw failure;
@@ -140,7 +140,7 @@ public final class Serving implements AutoCloseable {
       }
     } catch (Failure failure) {
       pause = Moment.RETRY;
-      if (failure.code.equals("unknown-stream") || failure.code.equals(Failure.OTHER_CLUSTER)) {
+      if (failure.code.equals("unknown-stream") || Failure.isOtherCluster(failure.code)) {
         current.connection().abort("unknown");
       } else {
         warn(failure);
