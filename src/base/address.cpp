@@ -114,7 +114,7 @@ bool is_loopback_host(std::string_view host_port) {
 }
 
 std::string to_text(const HostPort& host_port) {
-  const bool is_v6 = host_port.host.find(':') != std::string::npos;
+  const bool is_v6 = host_port.host.contains(':');
   return (is_v6 ? "[" + host_port.host + "]" : host_port.host) + ":" +
          std::to_string(host_port.port);
 }

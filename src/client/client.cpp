@@ -24,6 +24,13 @@ bool may_succeed_elsewhere(const http::ClientRequest& request, const http::Clien
   return error.status >= 500 && needs_voters;
 }
 
+/// Zero for the last agent that a request can try, which gets all of its time.
+Duration connect_timeout_of(const io::ServerList& list, std::size_t tried, bool is_for_first) {
+  // Before the first attempt, a name's addresses may not be known yet.
+  const bool is_last = is_for_first || (tried > 1 && tried >= list.distinct_count());
+  return is_last ? Duration::zero() : failover_connect_timeout;
+}
+
 }  // namespace
 
 bool is_for_first_agent(const http::ClientRequest& request) {
@@ -66,9 +73,7 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
   std::size_t index = is_for_first ? 0 : routing_->start.load();
   for (std::size_t tried = 1;; ++tried) {
     http::ServerAddress server = servers_.at(list.entry_of(index));
-    // Before the first attempt, a name's addresses may not be known yet.
-    const bool is_last = is_for_first || (tried > 1 && tried >= list.distinct_count());
-    server.listed = {routing_->list, index, is_last ? Duration::zero() : failover_connect_timeout};
+    server.listed = {routing_->list, index, connect_timeout_of(list, tried, is_for_first)};
     const Token token = token_(server);
     request.token = token.value_or("");
     const OwnCluster::Attempt attempt = routing_->cluster.prepare(request, server);
@@ -85,10 +90,9 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
     if (error.status / 100 != 4) list.on_failure(index);
     index = list.next(index);
     if (error.code == http::ClientErrorCode::timeout) routing_->start = index;
-    if (token && !error.is_unsent) {
-      if (!may_repeat(error)) return result;
-      earlier = error;
-    }
+    const bool was_sent = token && !error.is_unsent;
+    if (was_sent && !may_repeat(error)) return result;
+    if (was_sent) earlier = error;
     if (tried >= list.distinct_count()) return std::unexpected(earlier.value_or(error));
   }
 }

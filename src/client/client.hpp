@@ -81,7 +81,7 @@ bool is_for_first_agent(const http::ClientRequest& request);
 /// Empty if the body is not JSON.
 template <class T>
 std::optional<AnswerOf<T>> decode(std::string body) {
-  using Whole = typename WholeOf<T>::type;
+  using Whole = WholeOf<T>::type;
   if constexpr (api::Described<Whole>) {
     auto value = api::from_answer<Whole>(body);
     if (!value) return std::nullopt;

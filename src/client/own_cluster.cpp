@@ -12,7 +12,7 @@ namespace rollcall::client {
 
 OwnCluster::Attempt OwnCluster::prepare(http::ClientRequest& request,
                                         const http::ServerAddress& server) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   // The others go on refusing until the first has had its chance, as after the program's start.
   request.cluster = server.listed.index == 0 && have_all_refused() ? "" : id_;
   Attempt attempt{.agent = server.listed.index, .sent = request.cluster, .began_at = clock_()};
@@ -23,23 +23,23 @@ OwnCluster::Attempt OwnCluster::prepare(http::ClientRequest& request,
 }
 
 void OwnCluster::on_failure(const Attempt& attempt) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   forget_if_gone(attempt);
   note_miss(attempt.agent, {.began_at = attempt.began_at});
 }
 
 std::string OwnCluster::id() const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return id_;
 }
 
 bool OwnCluster::is_refused_by(std::size_t agent) const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return refusers_.contains(agent);
 }
 
 bool OwnCluster::is_gone() const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return have_all_refused();
 }
 

@@ -74,7 +74,7 @@ class Client::Impl {
   /// Takes no lock of the parent, because one of its threads might have held it during the fork.
   std::expected<std::shared_ptr<AgentLink>, Error> link() {
     ProcessLink& own = of_this_process();
-    const std::lock_guard lock(own.mutex);
+    const std::scoped_lock lock(own.mutex);
     if (is_closed_) return std::unexpected(Error{ErrorCode::closed, "the client is closed"});
     if (own.link) return own.link;
     auto opened = AgentLink::open(options_);

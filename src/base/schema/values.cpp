@@ -311,7 +311,7 @@ class Reader {
 
  private:
   template <class Field>
-  [[nodiscard]] Assigned set(const Field& field, typename Field::Value value) const {
+  [[nodiscard]] Assigned set(const Field& field, Field::Value value) const {
     field.at.set(settings_, std::move(value));
     return {};
   }
@@ -322,7 +322,7 @@ class Reader {
 
 template <class Field>
 concept Listed =
-    requires(Reader reader, Field field, typename Field::Value list) { reader.add(field, list); };
+    requires(Reader reader, Field field, Field::Value list) { reader.add(field, list); };
 
 bool takes_lists(const Key& key) {
   return std::visit([]<class Field>(const Field&) { return Listed<Field>; }, key.field);

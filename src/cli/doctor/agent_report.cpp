@@ -14,15 +14,16 @@
 
 namespace rollcall::cli::doctor {
 
+BOOST_DESCRIBE_STRUCT(PathFacts, (), (member, stream, heard, state, small_only));
+
+namespace {
+
 /// A member's answer to paths_query.
 struct PathsAnswer {
   std::int64_t time_ms = 0;
   std::vector<PathFacts> paths = {};
 };
-BOOST_DESCRIBE_STRUCT(PathFacts, (), (member, stream, heard, state, small_only));
 BOOST_DESCRIBE_STRUCT(PathsAnswer, (), (time_ms, paths));
-
-namespace {
 
 /// Every member answers this query (PROTOCOL.md, "Queries").
 constexpr const char* paths_query = "rollcall-paths";

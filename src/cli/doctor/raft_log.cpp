@@ -93,8 +93,9 @@ Finding distant_voters(const AgentFacts& agent) {
 
 void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings) {
   if (!agent.fork.empty()) findings.push_back(fork_alarm(agent));
-  for (const OtherCluster& other : agent.other_clusters)
+  for (const OtherCluster& other : agent.other_clusters) {
     findings.push_back(other_cluster(agent, other));
+  }
   // A trial without any disk is told so under "data directory".
   if (!agent.voters_in_memory.empty() && agent.voters_in_memory.size() < agent.voters.size()) {
     findings.push_back(diskless_voters(agent));

@@ -51,7 +51,7 @@ std::expected<void, Error> ShardThreads::run(const std::stop_token& stop) {
         start(event.shard, event.token);
         continue;
       }
-      const std::lock_guard again(mutex_);
+      const std::scoped_lock again(mutex_);
       if (const auto task = tasks_.find(event.shard); task != tasks_.end()) {
         task->second.is_lost |= event.type == ShardEvent::Type::lost;
         request_stop(task->second);
@@ -89,7 +89,7 @@ void ShardThreads::end(std::uint32_t shard, const char* failure) noexcept {
     std::fprintf(stderr, "rollcall: the work on shard %u of %s has failed: %s\n", shard, group,
                  failure);
   }
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   try {
     seat_.use_ledger([&](ShardLedger& ledger, Instant now) { ledger.end_work(shard, now); });
   } catch (...) {
@@ -130,7 +130,7 @@ bool ShardThreads::is_held(const OwnedShard& shard) {
   std::uint64_t token = 0;
   seat_.use_ledger(
       [&](ShardLedger& ledger, Instant now) { token = ledger.show_token(shard.number(), now); });
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   Task& task = tasks_.at(shard.number());
   task.is_lost |= token != shard.token();
   return !task.is_lost;

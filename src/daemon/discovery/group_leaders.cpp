@@ -27,7 +27,7 @@ std::expected<Value, Error> read_now(Groups& groups, Read read) {
 }  // namespace
 
 void GroupLeaders::on_change(const std::shared_ptr<const ViewChange>& change) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   ++changes_;
   if (change) {
     const std::string& group = change->view.group;
@@ -66,10 +66,10 @@ std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string&
     return found == names_.end() ? std::string() : found->second;
   };
   // The agreement waits for mutex_, so the long work is done without it.
-  const std::lock_guard one_at_a_time(listing_mutex_);
+  const std::scoped_lock one_at_a_time(listing_mutex_);
   std::map<std::string, std::string> names;
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (has_names_) return known();
     names.swap(names_);
     is_listing_ = true;
@@ -80,7 +80,7 @@ std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string&
   if (groups) {
     for (const auto& one : *groups) names.emplace(lower_case(one.name), one.name);
   }
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   has_names_ = std::exchange(is_listing_, false) && groups;
   if (!groups) return std::unexpected(groups.error().code);
   names.merge(names_);  // those that have changed meanwhile
@@ -92,7 +92,7 @@ std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string&
 std::expected<std::string, ErrorCode> GroupLeaders::address_of(const std::string& group) {
   std::uint64_t changes = 0;
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (const auto known = addresses_.find(group); known != addresses_.end()) return known->second;
     changes = changes_;
   }
@@ -100,7 +100,7 @@ std::expected<std::string, ErrorCode> GroupLeaders::address_of(const std::string
       groups_, [&group](const auto& reader, const auto& done) { reader.summary(group, done); });
   if (!found) return std::unexpected(found.error().code);
   std::string address = found->leader_address;
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   // What has changed meanwhile may be what was just read.
   if (changes == changes_ && addresses_.size() < leaders_max) addresses_.emplace(group, address);
   return address;

@@ -76,12 +76,12 @@ struct SetTagsCommand {
 };
 /// Replaces what this member tells about itself under a topic. They may have 60 KiB.
 struct SetFactsCommand {
-  Topic topic{};
+  Topic topic = Topic::tags;
   FactMap facts;
 };
 /// Changes some of them, and leaves the others as they are.
 struct ChangeFactsCommand {
-  Topic topic{};
+  Topic topic = Topic::tags;
   FactChanges changes;
 };
 struct ChangeSettingsCommand {

@@ -119,6 +119,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   void close_all();
   void end_if_done();
 
+  // NOLINTBEGIN(misc-override-with-different-visibility): they are called through the interfaces
   void on_arrival(Connection& connection, const Request& request) override;
   void on_request(Connection& connection, const Request& request) override;
   void on_ready(Connection& connection) override { scheduler_.on_ready(connection); }
@@ -133,6 +134,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
     if (const auto connection = connections_.find(id)) connection->wake();
   }
   void on_watcher_gone() override;
+  // NOLINTEND(misc-override-with-different-visibility)
   bool has_room_for_watcher(Connection& connection);
 
   Limits limits_;

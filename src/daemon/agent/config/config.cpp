@@ -160,11 +160,9 @@ bool is_plain_word(const std::string& text) {
   if (text == "true" || text == "false") return false;
   constexpr std::string_view first = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ/";
   constexpr std::string_view further = "0123456789._/-";
-  return !text.empty() && first.find(text.front()) != std::string_view::npos &&
-         std::ranges::all_of(text, [&](char c) {
-           return first.find(c) != std::string_view::npos ||
-                  further.find(c) != std::string_view::npos;
-         });
+  return !text.empty() && first.contains(text.front()) && std::ranges::all_of(text, [&](char c) {
+    return first.contains(c) || further.contains(c);
+  });
 }
 
 std::string yaml_value(const Json& value) {

@@ -143,7 +143,7 @@ Environment process_environment() {
 
 std::vector<std::string> own_variables() {
   std::vector<std::string> names;
-  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
+  for (char* const* entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     if (text.starts_with(own_prefix)) names.emplace_back(text.substr(0, text.find('=')));
   }

@@ -346,7 +346,7 @@ void RunningAgent::begin_event_log() {
 }
 
 void RunningAgent::log_new_events() {
-  const std::lock_guard lock(events_mutex_);
+  const std::scoped_lock lock(events_mutex_);
   for (EventBatch batch = agent_.events_since(logged_); !batch.events.empty();
        batch = agent_.events_since(logged_)) {
     if (batch.gap) {

@@ -49,12 +49,12 @@ class SharedConfig {
  public:
   explicit SharedConfig(Config config) { set(std::move(config)); }
   [[nodiscard]] std::shared_ptr<const Config> get() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return config_;
   }
   void set(Config config) {
     auto next = std::make_shared<const Config>(std::move(config));
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     config_ = std::move(next);
   }
 
@@ -96,7 +96,7 @@ class RunningAgent {
   [[nodiscard]] SharedConfig& config() { return config_; }
   /// When something last happened in the cluster.
   [[nodiscard]] MainLoop::Clock::time_point last_event() const {
-    const std::lock_guard lock(events_mutex_);
+    const std::scoped_lock lock(events_mutex_);
     return last_event_;
   }
 

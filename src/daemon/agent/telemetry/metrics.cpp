@@ -352,18 +352,18 @@ http::Responder Metrics::counted(const http::Responder& responder) {
 }
 
 void Metrics::on_answer(unsigned status, std::chrono::nanoseconds time) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   ++numbers_.answers.at(std::min<std::size_t>(status / status_class, numbers_.answers.size() - 1));
   numbers_.answer_times.add(time);
 }
 
 void Metrics::on_stream() {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   ++numbers_.streams;
 }
 
 void Metrics::on_event(const Event& event) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   ++numbers_.events.at(static_cast<std::size_t>(event.type));
   if (event.type == EventType::member_suspect) {
     suspected_.insert_or_assign(event.member.name, event.time);

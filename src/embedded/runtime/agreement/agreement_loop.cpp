@@ -151,7 +151,7 @@ std::optional<AgreementLoop::Refusal> AgreementLoop::post(Job job, Priority prio
   if (fork_.is_inherited()) return Refusal::closed;
   if (is_frozen_) return Refusal::frozen;
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (is_closing_) return Refusal::closed;
     if (!jobs_.has_room(priority)) return Refusal::overloaded;
     jobs_.push(priority, std::move(job));
@@ -161,7 +161,7 @@ std::optional<AgreementLoop::Refusal> AgreementLoop::post(Job job, Priority prio
 }
 
 std::optional<AgreementLoop::Job> AgreementLoop::take_job(Priority priority) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return jobs_.pop(priority);
 }
 
@@ -181,7 +181,7 @@ void AgreementLoop::run_jobs() {
 }
 
 bool AgreementLoop::has_jobs() {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return !jobs_.is_empty();
 }
 
@@ -204,7 +204,7 @@ void AgreementLoop::post_slice() {
 /// Only the latest counts.
 void AgreementLoop::on_peers(consensus::Peers peers) {
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     const bool is_first = !new_peers_;
     new_peers_ = std::move(peers);
     if (!is_first) return;
@@ -214,7 +214,7 @@ void AgreementLoop::on_peers(consensus::Peers peers) {
 
 void AgreementLoop::take_peers() {
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     peers_ = std::move(*new_peers_);
     new_peers_.reset();
   }

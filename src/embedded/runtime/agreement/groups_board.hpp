@@ -33,11 +33,11 @@ class GroupsBoard {
   [[nodiscard]] AgreementStatus status() const;
   /// The same as in status(), but without a copy of the rest.
   [[nodiscard]] consensus::LogId log() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return status_->status.log;
   }
   [[nodiscard]] member::IncidentTotals incident_totals() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return incident_totals_;
   }
 
@@ -46,19 +46,19 @@ class GroupsBoard {
   /// From any thread. Withdraws the leader and the status for good.
   void set_stopped(const std::string& why);
   void add_write(Duration time) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     write_times_.add(time);
   }
   void add_loss(const registry::Loss& loss) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     lost_leases_.add(loss, std::chrono::system_clock::now());
   }
   [[nodiscard]] member::LostLeases lost_leases() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return lost_leases_;
   }
   void set_incident_totals(const member::IncidentTotals& totals) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     incident_totals_ = totals;
   }
 

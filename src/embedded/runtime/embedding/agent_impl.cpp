@@ -82,6 +82,14 @@ void describe_member(runtime::CheckedOptions& checked, member::Setup& setup) {
   setup.config.accepts_unsigned = checked.options.accept_unsigned;
 }
 
+void take_saved_state(const runtime::Store& store, member::Setup& setup) {
+  setup.has_directory = true;
+  setup.saved_peers = store.peers();
+  setup.saved_services = store.services();
+  setup.saved_lineage = store.lineage();
+  setup.keys.changes = store.key_changes();
+}
+
 }  // namespace
 
 // --- Life ------------------------------------------------------------------------------------
@@ -119,11 +127,7 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   if (!checked->options.data_dir.empty()) {
     auto store = open_member_store(checked->options, setup.member);
     if (!store) return std::unexpected(store.error());
-    setup.member.has_directory = true;
-    setup.member.saved_peers = store->peers();
-    setup.member.saved_services = store->services();
-    setup.member.saved_lineage = store->lineage();
-    setup.member.keys.changes = store->key_changes();
+    take_saved_state(*store, setup.member);
     take_kept_settings(*store, checked->options.data_dir, setup);
     kept_log = store->log();
     setup.store = std::move(*store);

@@ -319,11 +319,11 @@ TEST_F(AgentPartsTest, WaitForTheReaderAndEndWithIt) {
                         {.is_wanted = [&] { return is_wanted.load(); },
                          .on_part =
                              [&](const std::string&, const std::string&, const auto& next) {
-                               const std::lock_guard lock(mutex);
+                               const std::scoped_lock lock(mutex);
                                nexts.push_back(next);
                              }});
   EXPECT_TRUE(io::eventually([&] {
-    const std::lock_guard lock(mutex);
+    const std::scoped_lock lock(mutex);
     return nexts.size() == 2;
   }));
   EXPECT_EQ(made_, 2);

@@ -252,7 +252,7 @@ TEST_F(AgentTest, TellsSubscribersWhatHappensInOrder) {
   std::uint64_t last = a.status().event_index;
   bool is_in_order = true;
   const Subscription subscription = a.subscribe([&](const Event& event) {
-    const std::lock_guard lock(mutex);
+    const std::scoped_lock lock(mutex);
     is_in_order = is_in_order && event.index == last + 1;
     last = event.index;
     seen += std::string(to_text(event.type)) + " " + event.member.name + " " +
@@ -269,7 +269,7 @@ TEST_F(AgentTest, TellsSubscribersWhatHappensInOrder) {
   ASSERT_TRUE(comes_to_list(a, "b"_host, MemberState::left));
 
   ASSERT_TRUE(io::eventually([&] {
-    const std::lock_guard lock(mutex);
+    const std::scoped_lock lock(mutex);
     return seen ==
            "member-join <b> alive\n"
            "member-update <b> alive\n"

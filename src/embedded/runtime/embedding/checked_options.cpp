@@ -136,6 +136,30 @@ std::vector<FieldProblem> problems_of(const Options& options) {
   return problems;
 }
 
+namespace {
+
+std::expected<void, Error> read_addresses(const Options& options, bool is_default_host,
+                                          CheckedOptions& checked) {
+  const auto bind = parse_endpoint(options.bind, "bind");
+  if (!bind) return std::unexpected(bind.error());
+  checked.bind = *bind;
+  auto allowed = AllowList::parse(options.allow);
+  if (!allowed) {
+    return std::unexpected(invalid_option(
+        "allow", "one of them is not an address; allowed: " + std::string(range_rule)));
+  }
+  checked.allowed = std::move(*allowed);
+  if (!options.advertise.empty()) {
+    const auto advertise = parse_endpoint(options.advertise, "advertise");
+    if (!advertise) return std::unexpected(advertise.error());
+    checked.advertise = *advertise;
+    if (is_default_host && advertise->is_loopback()) checked.bind.ip = advertise->ip;
+  }
+  return {};
+}
+
+}  // namespace
+
 std::expected<CheckedOptions, Error> check_options(Options options) {
   if (auto error = fill_in_name(options)) return std::unexpected(*error);
   if (const auto problems = problems_of(options); !problems.empty()) {
@@ -178,20 +202,8 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
   const auto whole = checked_member(options.checks);
   if (!whole) return std::unexpected(whole.error());
   if (!whole->checks.empty()) checked.services.emplace(whole->id, *whole);
-  const auto bind = parse_endpoint(options.bind, "bind");
-  if (!bind) return std::unexpected(bind.error());
-  checked.bind = *bind;
-  auto allowed = AllowList::parse(options.allow);
-  if (!allowed) {
-    return std::unexpected(invalid_option(
-        "allow", "one of them is not an address; allowed: " + std::string(range_rule)));
-  }
-  checked.allowed = std::move(*allowed);
-  if (!options.advertise.empty()) {
-    const auto advertise = parse_endpoint(options.advertise, "advertise");
-    if (!advertise) return std::unexpected(advertise.error());
-    checked.advertise = *advertise;
-    if (is_default_host && advertise->is_loopback()) checked.bind.ip = advertise->ip;
+  if (auto read = read_addresses(options, is_default_host, checked); !read) {
+    return std::unexpected(read.error());
   }
   checked.options = std::move(options);
   if (auto error = check_loopback(checked)) return std::unexpected(*error);

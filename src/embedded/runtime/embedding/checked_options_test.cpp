@@ -125,9 +125,10 @@ std::optional<bool> holds_on_a_network(const std::string& commands, Check check)
   constexpr int no_network = 77;
   const pid_t child = ::fork();
   if (child == 0) {
-    const bool is_made = ::unshare(CLONE_NEWNET) == 0 &&
-                         std::system(("(" + commands + ") >/dev/null 2>&1").c_str()) == 0;
-    ::_exit(!is_made ? no_network : check() ? 0 : 1);
+    const std::string quiet = "(" + commands + ") >/dev/null 2>&1";
+    // NOLINTNEXTLINE(bugprone-command-processor): the commands are the test's own
+    if (::unshare(CLONE_NEWNET) != 0 || std::system(quiet.c_str()) != 0) ::_exit(no_network);
+    ::_exit(check() ? 0 : 1);
   }
   int status = 0;
   ::waitpid(child, &status, 0);

@@ -63,7 +63,7 @@ class LanSocketTest : public testing::Test {
 };
 
 TEST_F(LanSocketTest, AllMembersOfOneHostHearWhatOneOfThemCasts) {
-  Member& one = add();
+  const Member& one = add();
   Member& two = add();
   Member& three = add();
 
@@ -100,8 +100,8 @@ TEST_F(LanSocketTest, DropsWhatIsLongerThanADatagramOfOurs) {
 }
 
 TEST_F(LanSocketTest, HearsNothingAfterItsEnd) {
-  Member& one = add();
-  Member& two = add();
+  const Member& one = add();
+  const Member& two = add();
   Member& three = add();
   two.lan->close();
 

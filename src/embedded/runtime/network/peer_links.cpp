@@ -164,8 +164,8 @@ PeerLinks::Link* PeerLinks::link_for_writing(const Peer& peer) const {
   Link* const mine = peer.mine && peer.mine->is_established() ? peer.mine.get() : nullptr;
   Link* const theirs = peer.theirs.get();
   if (mine == nullptr || theirs == nullptr) return mine != nullptr ? mine : theirs;
-  Link* const preferred = setup_.self < peer.name ? mine : theirs;
-  Link* const other = preferred == mine ? theirs : mine;
+  const auto [preferred, other] =
+      setup_.self < peer.name ? std::pair(mine, theirs) : std::pair(theirs, mine);
   return preferred->heard() + setup_.times.silent_max < other->heard() ? other : preferred;
 }
 

@@ -53,7 +53,7 @@ TEST_F(DispatcherTest, TellsASlowSubscriberHowManyItMissed) {
       is_held = true;
       may_go_on.wait();
     }
-    const std::lock_guard lock(mutex);
+    const std::scoped_lock lock(mutex);
     seen.push_back(std::to_string(event.index) + " " + event.message);
   });
   append(1);
@@ -62,7 +62,7 @@ TEST_F(DispatcherTest, TellsASlowSubscriberHowManyItMissed) {
   append(20);
   go_on.set_value();
   ASSERT_TRUE(io::eventually([&] {
-    const std::lock_guard lock(mutex);
+    const std::scoped_lock lock(mutex);
     return !seen.empty() && seen.back() == "21 ";
   }));
 

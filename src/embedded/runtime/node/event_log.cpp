@@ -43,7 +43,7 @@ void EventLog::append(std::vector<NewEvent> events) {
 }
 
 void EventLog::keep(std::vector<NewEvent> events) {
-  const std::lock_guard append_lock(append_mutex_);
+  const std::scoped_lock append_lock(append_mutex_);
   std::vector<std::shared_ptr<const Kept>> packed;
   packed.reserve(events.size());
   for (NewEvent& one : events) {
@@ -55,7 +55,7 @@ void EventLog::keep(std::vector<NewEvent> events) {
   }
   const std::size_t bytes_max = std::max(bytes_min, kept_max_ * bytes_per_event);
   std::vector<std::shared_ptr<const Kept>> forgotten;  // freed after the lock
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   for (auto& one : packed) {
     ++newest_;
     bytes_ += one->bytes;
@@ -69,7 +69,7 @@ void EventLog::keep(std::vector<NewEvent> events) {
 }
 
 std::uint64_t EventLog::newest() const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return newest_;
 }
 

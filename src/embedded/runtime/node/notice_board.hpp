@@ -61,17 +61,17 @@ class NoticeBoard {
   void set_members(MemberList members) {
     cluster_protocol_ = protocol_of(members);
     {
-      const std::lock_guard lock(mutex_);
+      const std::scoped_lock lock(mutex_);
       std::swap(members_, members);
     }
     // The list before is freed here, after the lock, if nobody else holds it.
   }
   void set_numbers(const StatusNumbers& numbers) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     numbers_ = numbers;
   }
   void set_settings(std::shared_ptr<const SettingsInForce> settings) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     std::swap(settings_, settings);
   }
 
@@ -80,24 +80,24 @@ class NoticeBoard {
   [[nodiscard]] bool knows_services() const { return knows_services_; }
 
   [[nodiscard]] MemberList members() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return members_;
   }
   [[nodiscard]] std::uint8_t cluster_protocol() const { return cluster_protocol_; }
   [[nodiscard]] StatusNumbers numbers() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return numbers_;
   }
   [[nodiscard]] std::shared_ptr<const SettingsInForce> settings() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return settings_;
   }
   void set_faults(FaultReport faults) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     std::swap(faults_, faults);
   }
   [[nodiscard]] FaultReport faults() const {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return faults_;
   }
   [[nodiscard]] bool events_list_services() const { return events_list_services_; }

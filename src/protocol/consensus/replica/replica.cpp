@@ -96,6 +96,16 @@ class Replica::State final : public LocalLog::Listener {
     }
   }
 
+  void on_elected() override { autopilot.on_elected(); }
+  void on_not_leader() override { autopilot.on_not_leader(); }
+  void on_transfer_failed() override { autopilot.wake(); }
+  void on_membership_committed() override {
+    if (log.leads()) autopilot.wake();
+  }
+  void on_read_result(raft::ReadId id, std::optional<raft::Index> index) override {
+    reads.on_result(id, index);
+  }
+
  private:
   using From = const std::string&;
 
@@ -155,16 +165,6 @@ class Replica::State final : public LocalLog::Listener {
                                      Other>
   void handle(From, Other&) {
     ++context.counters.frames_misdirected;
-  }
-
-  void on_elected() override { autopilot.on_elected(); }
-  void on_not_leader() override { autopilot.on_not_leader(); }
-  void on_transfer_failed() override { autopilot.wake(); }
-  void on_membership_committed() override {
-    if (log.leads()) autopilot.wake();
-  }
-  void on_read_result(raft::ReadId id, std::optional<raft::Index> index) override {
-    reads.on_result(id, index);
   }
 
   bool has_started_ = false;  // there was an input

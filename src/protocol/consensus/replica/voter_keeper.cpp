@@ -51,7 +51,7 @@ class Chooser {
   [[nodiscard]] const std::vector<VoterId>& taken() const { return taken_; }
 
  private:
-  void take_at(typename std::vector<Candidate>::iterator at) {
+  void take_at(std::vector<Candidate>::iterator at) {
     ++zones_[at->zone];
     if (at->is_newcomer && vacancies_ > 0) --vacancies_;
     taken_.push_back(at->id);

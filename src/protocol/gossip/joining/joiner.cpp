@@ -141,7 +141,7 @@ void Joiner::merge(const Address& address, const LifeId& life) {
     return std::ranges::find(attempt.seeds, life, &JoinSeed::life) != attempt.seeds.end();
   };
   const auto count = std::ranges::count(tries_, JoinPurpose::merge, &JoinTry::purpose);
-  if (static_cast<std::size_t>(count) >= merges_max || std::ranges::any_of(tries_, is_of)) return;
+  if (std::cmp_greater_equal(count, merges_max) || std::ranges::any_of(tries_, is_of)) return;
   JoinTry attempt{.purpose = JoinPurpose::merge, .stage = JoinStage::lan};
   add_address(attempt, address, JoinStage::lan, life);
   begin(std::move(attempt));
@@ -200,7 +200,7 @@ void Joiner::on_here(const Address& from, const LifeId& life) {
   if (home == nullptr) return merge(from, life);
   const auto is_same = [&](const JoinSeed& seed) { return seed.life == life; };
   const auto found = std::ranges::count(home->seeds, JoinStage::lan, &JoinSeed::stage);
-  if (static_cast<std::size_t>(found) >= lan_found_max) return;
+  if (std::cmp_greater_equal(found, lan_found_max)) return;
   if (std::ranges::any_of(home->seeds, is_same)) return;
   add_address(*home, from, JoinStage::lan, life);
   ask_next(home->seeds.back());

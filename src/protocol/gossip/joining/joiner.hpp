@@ -160,6 +160,9 @@ class Joiner {
   [[nodiscard]] bool is_new() const;
   [[nodiscard]] bool needs_survey(const JoinSeed& seed) const;
   void on_surveyed(const Place& place, const wire::JoinReply& reply);
+  using SurveyAnswers = std::vector<std::pair<Place, ClusterClaim>>;
+  static SurveyAnswers take_survey_answers(JoinTry& attempt);
+  void join_none(JoinTry& attempt, const SurveyAnswers& answers);
   void end_survey_if_due(JoinTry& attempt);
 
   // Ends.

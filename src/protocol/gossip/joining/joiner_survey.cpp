@@ -44,6 +44,28 @@ void Joiner::on_surveyed(const Place& place, const wire::JoinReply& reply) {
   place.attempt->survey_ends = std::min(place.attempt->survey_ends, context_.now + survey_time);
 }
 
+Joiner::SurveyAnswers Joiner::take_survey_answers(JoinTry& attempt) {
+  SurveyAnswers answers;
+  for (std::size_t i = 0; i < attempt.seeds.size(); ++i) {
+    for (std::size_t j = 0; j < attempt.seeds[i].asked.size(); ++j) {
+      const auto claim = std::exchange(attempt.seeds[i].asked[j].claim, std::nullopt);
+      if (claim) answers.emplace_back(Place{&attempt, i, j}, *claim);
+    }
+  }
+  return answers;
+}
+
+void Joiner::join_none(JoinTry& attempt, const SurveyAnswers& answers) {
+  end_exchanges(attempt);
+  for (JoinSeed& seed : attempt.seeds) {
+    if (!seed.settled) settle(seed, false, "did not answer in time");
+  }
+  for (const auto& [place, claim] : answers) {
+    const std::string id = claim.id.is_nobody() ? "" : " (here " + to_text(claim.id) + ")";
+    place.its_seed().outcome = std::string(seeds_disagree_text) + id;
+  }
+}
+
 void Joiner::end_survey_if_due(JoinTry& attempt) {
   if (attempt.survey_ends == never) return;
   if (context_.now < attempt.survey_ends && std::ranges::any_of(attempt.seeds, awaits_answer)) {
@@ -51,16 +73,10 @@ void Joiner::end_survey_if_due(JoinTry& attempt) {
   }
   attempt.survey_ends = never;
   attempt.has_surveyed = true;
-  std::vector<std::pair<Place, ClusterClaim>> answers;
-  for (std::size_t i = 0; i < attempt.seeds.size(); ++i) {
-    for (std::size_t j = 0; j < attempt.seeds[i].asked.size(); ++j) {
-      const auto claim = std::exchange(attempt.seeds[i].asked[j].claim, std::nullopt);
-      if (claim) answers.emplace_back(Place{&attempt, i, j}, *claim);
-    }
-  }
+  const SurveyAnswers answers = take_survey_answers(attempt);
   if (answers.empty()) return;
   const ClusterClaim chosen =
-      std::ranges::min(answers, &ClusterClaim::outweighs, &decltype(answers)::value_type::second)
+      std::ranges::min(answers, &ClusterClaim::outweighs, &SurveyAnswers::value_type::second)
           .second;
   const bool do_disagree = std::ranges::any_of(answers, [&](const auto& answer) {
     return !answer.second.is_tentative && chosen.contradicts(answer.second);
@@ -72,17 +88,7 @@ void Joiner::end_survey_if_due(JoinTry& attempt) {
            });
   });
   if (do_disagree || is_complete) membership_.set_seeds_disagree(do_disagree);
-  if (do_disagree || do_seeds_disagree()) {
-    end_exchanges(attempt);
-    for (JoinSeed& seed : attempt.seeds) {
-      if (!seed.settled) settle(seed, false, "did not answer in time");
-    }
-    for (const auto& [place, claim] : answers) {
-      const std::string id = claim.id.is_nobody() ? "" : " (here " + to_text(claim.id) + ")";
-      place.its_seed().outcome = std::string(seeds_disagree_text) + id;
-    }
-    return;
-  }
+  if (do_disagree || do_seeds_disagree()) return join_none(attempt, answers);
   for (const auto& [place, claim] : answers) {
     chosen.contradicts(claim) ? give_up(place, "is about to join another seed") : ask_again(place);
   }

@@ -20,8 +20,10 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
+// NOLINTBEGIN(bugprone-throwing-static-initialization): that would only fail the tests
 const std::string text_one = seal::key_id_text(seal::ring(seal::key_one).first().id);
 const std::string text_two = seal::key_id_text(seal::ring(seal::key_two).first().id);
+// NOLINTEND(bugprone-throwing-static-initialization)
 
 /// Members that hear each other at once, and as often as the test wants.
 class KeyKeeperTest : public testing::Test {
