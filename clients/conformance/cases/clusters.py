@@ -4,8 +4,9 @@
 from expectations import expect, now, until
 from misbehaviour import keep_in, lose_answer
 from registry import scripted
-from scripted_agents import Hold, Request, ScriptedAgents
+from scripted_agents import Request, ScriptedAgents
 from stage import Stage
+from transcript import Hold
 
 from .steps import renewed
 
