@@ -89,16 +89,21 @@ async def own_tests(stage):
     await Program(await Cluster.start(stage), "tests").exits(0)
 
 
+def tokens_of(program):
+    return {int(token) for token in re.findall(r"with token (\d+)\n", program.said())}
+
+
 @case
 async def example_of_a_leader(stage):
     cluster = await Cluster.start(stage)
     first = Program(cluster, "lead")
-    await first.says(r"scheduling with token 1\n")
+    await first.says(r"scheduling with token \d+\n")
     second = Program(cluster, "lead")
     await first.says("scheduling", 2)
     expect(not second.said(), f"the second copy has not waited: {second.said()}")
     await first.terminate()
-    await second.says(r"scheduling with token [2-9]\n")
+    await second.says(r"scheduling with token \d+\n")
+    expect(min(tokens_of(second)) > max(tokens_of(first)), first.said() + second.said())
     await second.terminate()
     expect(not await members_of(cluster, "scheduler"), "a leader has exited without its release")
 
@@ -108,7 +113,8 @@ async def example_of_a_lock(stage):
     cluster = await Cluster.start(stage)
     free = Program(cluster, "lock")
     await free.exits(0)
-    expect(free.said() == "billing ada with token 1\nbilling bob with token 1\n", free.said())
+    expect(re.fullmatch(r"billing ada with token (\d+)\nbilling bob with token \1\n", free.said()),
+           free.said())
     await (await cluster.driver()).job("try", "invoices").started()
     held = Program(cluster, "lock")
     await held.exits(0)
@@ -123,7 +129,8 @@ async def example_of_a_lock(stage):
 async def examples_of_a_worker_and_a_router(stage):
     cluster = await Cluster.start(stage)
     router, worker = Program(cluster, "route", "user:7"), Program(cluster, "shards", "10.0.0.7:80")
-    await worker.says(r"starting shard \d+ with token 1\n", 12)
+    await worker.says(r"starting shard \d+ with token \d+\n", 12)
+    expect(len(tokens_of(worker)) == 1, worker.said())
     await router.says("^user:7 goes to 10.0.0.7:80\n")
     await worker.terminate()
     await worker.says(r"saving shard \d+\n", 12)
