@@ -106,6 +106,15 @@ class WithoutAKey(Case):
         self.command("config", "check", config, ROLLCALL_JOIN=LAN,
                      ROLLCALL_KEY_FILE=str(self.file(self.key)))
 
+    def test_config_check_says_what_needs_a_data_directory_or_tokens(self) -> None:
+        settings = "join: 127.0.0.1\nhttp: 0.0.0.0:7480\n"
+        said = self.command("config", "check", self.file(settings))
+        self.assertIn("gets no vote", said)
+        self.assertIn("answers only to IP addresses", said)
+
+        said = self.command("config", "check", self.file("join: 127.0.0.1\nvote: never\n"))
+        self.assertNotIn("without", said)
+
     def test_an_embedded_member_follows_the_same_rule(self) -> None:
         with rollcall.Agent(name="alone") as alone:
             self.assertEqual(alone.address, "127.0.0.1:7420")

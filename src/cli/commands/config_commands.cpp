@@ -120,6 +120,28 @@ void add_set(CLI::App& family, terminal::Invocation& invocation) {
 
 // --- check and dump ------------------------------------------------------------------------------
 
+/// What an agent with these settings will refuse, although it starts.
+std::vector<std::string> limits_of(const schema::Settings& settings) {
+  std::vector<std::string> notices;
+  const AgreementOptions& agreement = settings.agreement;
+  const bool may_vote =
+      agreement.enabled && agreement.registry.empty() && agreement.vote != VotePolicy::never;
+  const bool is_trial = agreement.is_introducer || agreement.bootstrap_expect > 0;
+  const bool joins = !settings.seeds.empty() || !settings.hosts_file.empty();
+  if (settings.data_dir.empty() && may_vote && !is_trial && joins) {
+    notices.emplace_back(
+        "without data-dir, this member gets no vote in a Raft log on disks, and refuses 'rollcall "
+        "bootstrap'");
+  }
+  if (!settings.token_file.empty() || !settings.http_client_ca_file.empty()) return notices;
+  for (const std::string& address : {settings.http, settings.consul_api}) {
+    if (address.empty() || is_loopback_host(address)) continue;
+    notices.push_back("without token-file, the API at " + address +
+                      " answers only to IP addresses, localhost and this member's own names");
+  }
+  return notices;
+}
+
 terminal::Outcome<terminal::ExitCode> run_check(const std::string& file) {
   auto config =
       agent::load_config_file(file, agent::loopback_variables(agent::process_environment()));
@@ -135,11 +157,8 @@ terminal::Outcome<terminal::ExitCode> run_check(const std::string& file) {
   if (const std::string notice = agent::loopback_notice(*config); !notice.empty()) {
     terminal::remark("config check", notice);
   }
-  if (config->settings.data_dir.empty() && config->settings.agreement.vote == VotePolicy::prefer) {
-    terminal::remark(
-        "config check",
-        to_text(config->origin_of("vote")) +
-            ": vote: without data-dir, this member gets no vote in a Raft log on disks");
+  for (const std::string& notice : limits_of(config->settings)) {
+    terminal::remark("config check", notice);
   }
   if (agent::risks_second_log(*config)) {
     const std::string key =
