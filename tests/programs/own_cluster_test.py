@@ -235,13 +235,14 @@ class OwnCluster(unittest.TestCase):
             eventually(lambda: len(second.ids("job")) == len(second.ids("cron")) == 2)
 
             first.agent.send_signal(signal.SIGSTOP)
-            time.sleep(6)  # twice as long as a client searches for its own cluster
+            for program in (library, command):
+                program.says(f"the agent at {self.other.http} is in another cluster")
+            # Nothing may happen now, for twice as long as a client searches for its own cluster.
+            time.sleep(6)
             first.agent.send_signal(signal.SIGCONT)
 
             self.assertEqual((self.other.ids("job"), self.other.ids("cron")), ([], []))
             self.assertNotRegex(library.said(), r"token \d")
-            for program in (library, command):
-                program.says(f"the agent at {self.other.http} is in another cluster")
         self.assertNotIn("following the restored", library.said() + command.said())
         library.token()
         command.says("working")
