@@ -101,9 +101,9 @@ class Children(unittest.TestCase):
             with client.lead(GROUP, ttl=3600) as lease:
                 child = subprocess.Popen(["/bin/sh", "-c", "echo; read x"], stdin=-1, stdout=-1)
                 child.stdout.readline()
-                lease.check()
                 print("child", child.pid)
         """)
+        self.assertEqual(holder.wait(PATIENCE), 0, holder.said())  # it warns when the block ends
         pid = holder.says(r"child (\d+)\n")[1]
         self.assertIn(f"such as pid {pid} (sh -c echo; read x)", holder.said())
 
