@@ -128,6 +128,23 @@ TEST_P(SecondLog, IsGivenUpIfNoClientHasUsedIt) {
   EXPECT_TRUE(write(0));
 }
 
+TEST_P(SecondLog, IsGivenUpIfItsClusterFindsItWhileItStoresTheFirstEntry) {
+  world.run_for(1s);
+  world.partition({0});
+  world.run_for(10ms);
+  world.restart(0, Directory::lost);
+  world.disk(0)->set_hanging(true);
+  ASSERT_TRUE(soon([&] { return !status(0).log.is_nobody(); }));
+  ASSERT_NE(status(0).log, status(1).log);
+  world.mend_network();
+  ASSERT_TRUE(soon([&] { return listed_at(0).size() > 1; }));
+
+  world.disk(0)->mend();
+
+  EXPECT_TRUE(soon([&] { return status(0).log == status(1).log && is_ready(0); }));
+  EXPECT_TRUE(write(0));
+}
+
 TEST_P(SecondLog, IsKeptOnceAClientHasWritten) {
   found_again_behind_a_cut();
   ASSERT_TRUE(write(0));

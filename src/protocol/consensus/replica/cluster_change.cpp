@@ -18,22 +18,36 @@ void ClusterChange::on_proposal(Bytes command) {
 }
 
 void ClusterChange::tick() {
+  const Peer* const own = context_.peer(context_.config.self);
+  if (own != nullptr && was_found_while_founding(*own)) return leave(log_.id(), own->cluster);
+
   const bool has_company = context_.tentative == Tentative::founded && context_.peers.size() > 1;
   const bool has_entries = context_.tentative == Tentative::adopted &&
                            (log_.delivered() > raft::Index::none || log_.is_member());
   if (has_company || has_entries) context_.tentative = Tentative::no;
 
-  const Peer* const own = context_.peer(context_.config.self);
   successor_due_ = own != nullptr && may_follow_successor(*own)
                        ? std::min(successor_due_, context_.now + Timing::successor_delay)
                        : never;
-  if (log_.is_ending() || own == nullptr || own->other_cluster.is_nobody()) return;
+  if (own == nullptr || own->other_cluster.is_nobody()) return;
   const LogId& left = log_.id().is_nobody() ? own->cluster : log_.id();
   // The member list may still describe the cluster that this member has just left.
   if (own->cluster != left || own->other_cluster == left) return;
   if (context_.tentative == Tentative::no && context_.now < successor_due_) return;
+  leave(left, own->other_cluster);
+}
+
+void ClusterChange::leave(const LogId& log, const LogId& successor) {
+  if (log_.is_ending()) return;
   log_.end();
-  context_.emit(Ended{{.log = left, .successor = own->other_cluster}});
+  context_.emit(Ended{{.log = log, .successor = successor}});
+}
+
+/// A founder advertises its log only once the first entry is stored. Until then it counts as a new
+/// member, and takes the id of a cluster that finds it.
+bool ClusterChange::was_found_while_founding(const Peer& own) const {
+  return context_.tentative == Tentative::founded && !own.cluster.is_nobody() &&
+         !are_related(own.cluster, log_.id());
 }
 
 Instant ClusterChange::next_deadline() const {

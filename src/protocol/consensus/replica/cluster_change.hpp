@@ -14,8 +14,7 @@ namespace rollcall::consensus {
 /// Neither of the two cases can lose a write:
 ///
 /// - It has no vote, no voter of its log is alive, and the other cluster was restored or recovered
-/// from
-///   this one.
+///   from this one.
 /// - Its log is tentative: it began it by its settings, and no client or other member has used it.
 ///
 /// Source: PROTOCOL.md, "The cluster's id".
@@ -32,6 +31,8 @@ class ClusterChange {
   [[nodiscard]] Instant next_deadline() const;
 
  private:
+  void leave(const LogId& log, const LogId& successor);
+  [[nodiscard]] bool was_found_while_founding(const Peer& own) const;
   [[nodiscard]] bool may_follow_successor(const Peer& own) const;
 
   ReplicaContext& context_;

@@ -40,6 +40,11 @@ LineageKeeper::LineageKeeper(Context& context, gossip::Lineage& lineage, std::st
 bool LineageKeeper::on_command(CommandId, const Command& command) {
   const auto* const own = std::get_if<Advertisement>(&command);
   if (own == nullptr || own->followed_log.is_nobody()) return false;
+  // A cluster has found this member while it stored the first entry of a log of its own. It stays
+  // in that cluster and never advertises the log, which consensus::ClusterChange gives up.
+  const LifeId& cluster = lineage_.own().id;
+  const bool is_founder = own->is_tentative && !own->log.is_nobody();
+  if (is_founder && !cluster.is_nobody() && !are_related(cluster, own->log)) return true;
   is_confirmed_ = true;
   lineage_.follow(own->followed_log, own->is_tentative);
   advertise();
