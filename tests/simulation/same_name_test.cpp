@@ -119,6 +119,15 @@ class SecondLog : public SameName {
     ASSERT_FALSE(status(0).log.is_nobody());
     ASSERT_NE(status(0).log, status(1).log);
   }
+  void found_again_with_a_hanging_disk() {
+    world.run_for(1s);
+    world.partition({0});
+    world.run_for(10ms);
+    world.restart(0, Directory::lost);
+    world.disk(0)->set_hanging(true);
+    ASSERT_TRUE(soon([&] { return !status(0).log.is_nobody(); }));
+    ASSERT_NE(status(0).log, status(1).log);
+  }
 };
 
 TEST_P(SecondLog, IsGivenUpIfNoClientHasUsedIt) {
@@ -129,13 +138,7 @@ TEST_P(SecondLog, IsGivenUpIfNoClientHasUsedIt) {
 }
 
 TEST_P(SecondLog, IsGivenUpIfItsClusterFindsItWhileItStoresTheFirstEntry) {
-  world.run_for(1s);
-  world.partition({0});
-  world.run_for(10ms);
-  world.restart(0, Directory::lost);
-  world.disk(0)->set_hanging(true);
-  ASSERT_TRUE(soon([&] { return !status(0).log.is_nobody(); }));
-  ASSERT_NE(status(0).log, status(1).log);
+  found_again_with_a_hanging_disk();
   world.mend_network();
   ASSERT_TRUE(soon([&] { return listed_at(0).size() > 1; }));
 
@@ -143,6 +146,19 @@ TEST_P(SecondLog, IsGivenUpIfItsClusterFindsItWhileItStoresTheFirstEntry) {
 
   EXPECT_TRUE(soon([&] { return status(0).log == status(1).log && is_ready(0); }));
   EXPECT_TRUE(write(0));
+}
+
+/// The advertisement comes from another thread, so it can cross the news of the cluster.
+TEST_P(SecondLog, IsNotAdvertisedOnceItsClusterHasFoundIt) {
+  found_again_with_a_hanging_disk();
+  const consensus::LogId second = status(0).log;
+  world.mend_network();
+  ASSERT_TRUE(soon([&] { return listed_at(0).size() > 1; }));
+
+  world.command(0,
+                member::Advertisement{.log = second, .followed_log = second, .is_tentative = true});
+
+  EXPECT_FALSE(soon([&] { return world.local(0).cluster().id != status(1).log; }, 1s));
 }
 
 TEST_P(SecondLog, IsKeptOnceAClientHasWritten) {
