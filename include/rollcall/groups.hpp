@@ -71,7 +71,7 @@ struct GroupMember {
   /// The member of the cluster that checks it; empty if no check is needed.
   std::string responsible = {};
 
-  // These are empty if they are not known, as after a join through an older agent.
+  // These are empty if they are not known, as after a join with a full meta.
   /// The member of the cluster that it joined through. Only a member with a lease has one.
   std::string agent = {};
   /// The name of the API token that it joined with.
@@ -257,7 +257,7 @@ struct AgreementStatus {
   std::vector<LimitUsage> limits = {};
   /// The live members that cannot apply the log, for example because their version is too old.
   std::vector<std::string> cannot_apply = {};
-  /// The failed or stopped members whose old version keeps the cluster from using newer features.
+  /// The running members that are refused, because their release is older than the previous one.
   std::vector<std::string> outdated_absent = {};
 };
 
@@ -338,7 +338,7 @@ class Groups {
   /// writes. The file is dated to when the copy was last known to be up to date.
   virtual void backup_local(Callback<std::string> done);
   /// Makes that member the cluster's leader. Errors: unknown_member; not_allowed, if it is not
-  /// alive or has `vote: never`, or if any member runs too old a version.
+  /// alive or has `vote: never`.
   virtual void set_leader(const std::string& name, Timeout timeout, Callback<void> done);
   /// Like heartbeat() and leave(), for one incarnation. Errors: unknown_member, if it has ended.
   virtual void renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done);

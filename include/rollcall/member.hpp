@@ -39,7 +39,7 @@ struct Member {
   std::optional<std::chrono::nanoseconds> rtt = {};
   /// Its position in the network; empty until it knows this, about ten seconds after its start.
   std::optional<Coordinates> coordinates = {};
-  /// Its version of rollcall, such as "0.2.0"; empty for older ones.
+  /// Its version of rollcall, such as "0.5.0"; empty if it is not known.
   std::string version = {};
   /// The latest protocol version that it supports.
   std::uint8_t protocol = 1;

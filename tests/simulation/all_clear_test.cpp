@@ -108,19 +108,6 @@ TEST_P(AllClear, IsNotGivenDuringAnElection) {
   EXPECT_FALSE(allows_restart(leader));
 }
 
-TEST_P(AllClear, IsGossipedWhileAnOlderMemberRuns) {
-  const std::size_t older = follower();
-  member::Advertisement said = member::parse_advertisement(tag(older)).value();
-  said.applies_version_3 = false;
-  world.command(older, said);
-  world.run_for(3s);
-  EXPECT_TRUE(tag(leader).contains('w'));
-  EXPECT_TRUE(allows_restart(older));
-
-  world.leave(older, consensus::Departure::stop);
-  EXPECT_TRUE(soon([&] { return !tag(leader).contains('w'); }, 3s));
-}
-
 INSTANTIATE_TEST_SUITE_P(Members, AllClear, testing::Values(9, 110));
 
 }  // namespace

@@ -48,17 +48,6 @@ TEST_P(AutoInterval, FollowsLossAsPlanned) {
   EXPECT_NEAR(fixed / probes_in(10min) / to_seconds(lab::mean_auto_interval(loss)), 1, 0.2);
 }
 
-TEST_P(AutoInterval, IsRefusedWhileAnOlderMemberRuns) {
-  make({.size = 3});
-  gossip::Config older = world().config(HostId{0});
-  older.protocol = 2;
-  older.tags["rollcall.v"] = "1-2 0.2.0";
-  world().set_config(HostId{0}, older);
-  ASSERT_EQ(cluster_->form(), "");
-
-  EXPECT_EQ(switch_to_auto(), gossip::CommandResult::invalid);
-}
-
 INSTANTIATE_TEST_SUITE_P(Seeds, AutoInterval, testing::ValuesIn(seeds(6)), seed_name);
 
 }  // namespace

@@ -29,8 +29,7 @@ class LastingFaults {
     mute,
     cut_off,
     cut_link,
-    // These three only come last.
-    old_release,
+    // These two only come last.
     unreadable_log,
     all_disks_slow
   };
@@ -65,13 +64,13 @@ class LastingFaults {
     if (!only_ && prng_.chance(0.05)) only_ = Fault::all_disks_slow;
     const bool is_stormy = !only_ && prng_.chance(0.5);
     for (std::size_t count = is_stormy ? 1 + prng_.below(4) : 0; count > 0; --count) {
-      inflict(any_fault_before(Fault::old_release), prng_.below(world().size()));
+      inflict(any_fault_before(Fault::unreadable_log), prng_.below(world().size()));
       run_for(prng_.between({}, 4s));
     }
     const Members healthy = heal_a_majority();
     break_the_rest(healthy);
     if (flood_order_) flood(healthy, *flood_order_);
-    if (only_ == Fault::old_release) cause_an_election();
+    if (only_ == Fault::unreadable_log) cause_an_election();
     checker_.demand({.healthy = healthy,
                      .settled_at = world().now() + (is_stormy ? checker_.idle_max() : Duration()),
                      .is_timely = only_ != Fault::all_disks_slow});
@@ -83,8 +82,8 @@ class LastingFaults {
  private:
   static constexpr Duration tick = 25ms;
   static constexpr std::array fault_names = {
-      "power", "crash",   "pause",    "full disk",   "hanging disk",   "slow disk",     "deaf",
-      "mute",  "cut off", "cut link", "old release", "unreadable log", "all disks slow"};
+      "power", "crash", "pause",   "full disk", "hanging disk",   "slow disk",
+      "deaf",  "mute",  "cut off", "cut link",  "unreadable log", "all disks slow"};
 
   WholeCluster& world() { return script_.world; }
 
@@ -181,8 +180,6 @@ class LastingFaults {
         return world().disk(member)->set_delay(prng_.between(100ms, 3s));
       case Fault::all_disks_slow:
         return world().disk(member)->set_delay(prng_.between(1150ms, 1250ms));
-      case Fault::old_release:
-        return world().restart(member, Defect::old_release);
       case Fault::unreadable_log:
         return world().restart(member, Defect::unreadable_log);
       case Fault::deaf:

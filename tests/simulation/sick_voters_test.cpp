@@ -80,84 +80,42 @@ TEST(SlowVoter, StillCompactsItsLogWhileItFollowsFromMemory) {
   EXPECT_GT(raft::number(script.core(slow).first()), 100U);
 }
 
-TEST_P(SickVoter, ThatCannotApplyPassesTheLongestLogOnAndIsDeposed) {
-  EXPECT_EQ(leave_the_longest_log_to(GetParam(), Defect::old_release), "");
+TEST_P(SickVoter, ThatCannotApplyPassesTheLongestLogOnAndHandsOver) {
   EXPECT_EQ(leave_the_longest_log_to(GetParam(), Defect::unreadable_log), "");
 }
 
 TEST_P(SickVoter, ThatCannotApplyGetsNoVoteAndNoHandOver) {
   SickVoters script(GetParam());
-  const std::size_t old = (script.leader() + 1) % 3;
-  script.world.restart(old, Defect::old_release);
+  const std::size_t unfit = (script.leader() + 1) % 3;
+  script.world.restart(unfit, Defect::unreadable_log);
 
   for (int round = 0; round < 6; ++round) {
     script.world.run_for(3s);
     const std::size_t former = script.leader();
     round % 2 == 0 ? script.leave(former) : script.world.crash(former);
-    ASSERT_TRUE(script.renews(3 - old - former, 1s)) << round;
+    ASSERT_TRUE(script.renews(3 - unfit - former, 1s)) << round;
     script.world.start(former);
   }
 
-  EXPECT_EQ(script.core(old).counters().elections_won, 0U);
+  EXPECT_EQ(script.core(unfit).counters().elections_won, 0U);
 }
 
 TEST_P(SickVoter, ThatCannotApplyIsNamedAndReplacedAndNotPromotedUntilItIsRepaired) {
-  for (const Defect defect : {Defect::old_release, Defect::unreadable_log}) {
-    SickVoters script(GetParam());
-    script.world.restart(2, defect);
-    script.world.run_for(3s);
-    EXPECT_THAT(script.status(1).cannot_apply, testing::ElementsAre(script.world.name(2)));
-    EXPECT_THAT(to_text(script.status(script.leader()).voters_lack),
-                testing::HasSubstr("cannot apply"));
-
-    script.start();
-    ASSERT_TRUE(script.gets_voters({0, 1, 3}, 3s));
-    script.world.crash(3);
-    EXPECT_FALSE(script.soon([&] { return script.voters().contains(2); }, 40s));
-
-    script.world.restart(2, Defect::none);
-    EXPECT_TRUE(script.gets_voters({0, 1, 2}, 3s));
-    EXPECT_THAT(script.status(1).cannot_apply, testing::IsEmpty());
-  }
-}
-
-TEST_P(SickVoter, OfAnOldReleaseStartsAndRenewsNoLeaseThatWouldBlockOthers) {
   SickVoters script(GetParam());
-  const std::size_t old = (script.leader() + 1) % 3;
-  script.world.restart(old, Defect::old_release);
-  script.world.run_for(5s);
-  registry::MemberSpec spec;
-  spec.id = "blind";
-  spec.ttl = 60s;
+  script.world.restart(2, Defect::unreadable_log);
+  script.world.run_for(3s);
+  EXPECT_THAT(script.status(1).cannot_apply, testing::ElementsAre(script.world.name(2)));
+  EXPECT_THAT(to_text(script.status(script.leader()).voters_lack),
+              testing::HasSubstr("cannot apply"));
 
-  script.world.log(old)->join({.group = "backup", .member = spec}, 1s, [](const auto&) {});
+  script.start();
+  ASSERT_TRUE(script.gets_voters({0, 1, 3}, 3s));
+  script.world.crash(3);
+  EXPECT_FALSE(script.soon([&] { return script.voters().contains(2); }, 40s));
 
-  EXPECT_FALSE(script.renews(old, 2s));
-  EXPECT_EQ(script.world.log(script.leader())->registry().find("backup"), nullptr);
-}
-
-TEST(OldMember, ThatIsDeadBlocksNewFeaturesUntilItIsForcedOut) {
-  LogScript script;
-  script.start({.begins_alone = true});
-  script.world.restart(script.start(), Defect::old_release);
-  script.world.run_for(5s);
-  script.world.crash(1);
-  script.world.run_for(20s);
-  const auto can_use_slash = [&] {
-    registry::MemberSpec spec;
-    spec.id = "holder";
-    script.world.log(0)->join({.group = "orders/42", .member = spec}, 1s, [](const auto&) {});
-    script.world.run_for(1s);
-    return script.world.log(0)->registry().has_version_5();
-  };
-  EXPECT_FALSE(can_use_slash());
-  EXPECT_THAT(script.status(0).outdated_absent, testing::ElementsAre(script.world.name(1)));
-
-  script.world.command(0, gossip::ForceLeaveCommand{script.world.name(1)});
-  script.world.run_for(1s);
-
-  EXPECT_THAT(script.status(0).outdated_absent, testing::IsEmpty());
-  EXPECT_TRUE(can_use_slash());
+  script.world.restart(2, Defect::none);
+  EXPECT_TRUE(script.gets_voters({0, 1, 2}, 3s));
+  EXPECT_THAT(script.status(1).cannot_apply, testing::IsEmpty());
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, SickVoter, testing::ValuesIn(seeds(3)), seed_name);

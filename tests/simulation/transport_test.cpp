@@ -146,12 +146,8 @@ TEST_P(Transports, ABlockedMemberWarnsEvenIfTheOthersNoticeFirst) {
   EXPECT_EQ(failures(), 0U);
 }
 
-TEST_P(Transports, ChangeInARollingRestartBesideAnOlderMember) {
+TEST_P(Transports, ChangeInARollingRestart) {
   make(with(Transport::udp, 8));
-  gossip::Config older = world().config(HostId{0});
-  older.protocol = 2;
-  older.tags["rollcall.v"] = "1-2 0.2.0";
-  world().set_config(HostId{0}, older);
   ASSERT_EQ(cluster_->form(), "");
 
   for (const Transport next : {Transport::tcp, Transport::quic, Transport::automatic}) {
@@ -163,7 +159,6 @@ TEST_P(Transports, ChangeInARollingRestartBesideAnOlderMember) {
       world().restart(host, Disk::kept, {cluster_->seed()});
       world().run_for(5s);
       ASSERT_EQ(cluster_->converge(1s), "");
-      ASSERT_EQ(world().node(HostId{0}).queue_sizes().links, 0U);
     }
     EXPECT_EQ(most_links() > 0, next != Transport::automatic);
   }

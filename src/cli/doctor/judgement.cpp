@@ -107,6 +107,7 @@ Finding judge_cluster(const AgentFacts& agent) {
          "rollcall status"});
   } else if (agent.shut_out) {
     finding.text = agent.not_member;
+    if (!agent.outdated_absent.empty()) return finding;  // judge_versions() has the step
     finding.advice.push_back(
         {"copy a member's key file to this machine, and restart the agent. To see where a member "
          "keeps it",
@@ -201,11 +202,23 @@ Finding judge_members(const AgentFacts& agent) {
   return finding;
 }
 
+Finding refused_members(const AgentFacts& agent) {
+  const std::string previous(previous_release);
+  return {.check = "versions",
+          .verdict = Verdict::wrong,
+          .text = "these members are refused, because they run a release before " + previous +
+                  ": " + first_few(agent.outdated_absent, "more"),
+          .advice = {{"upgrade or stop them"},
+                     {"to upgrade a cluster one machine at a time, bring all to " + previous +
+                      " first, this machine too"}}};
+}
+
 Finding judge_versions(const AgentFacts& agent) {
+  if (!agent.outdated_absent.empty()) return refused_members(agent);
   std::map<std::string, Names> members;
   for (const MemberFacts& member : agent.members) {
     if (member.state != "alive" && member.state != "suspect") continue;
-    members[member.version.empty() ? "older than 0.2" : member.version].push_back(member.name);
+    members[member.version.empty() ? "unknown" : member.version].push_back(member.name);
   }
   if (members.size() <= 1) {
     return {.check = "versions", .text = "all run rollcall " + agent.version};

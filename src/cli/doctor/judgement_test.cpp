@@ -157,10 +157,12 @@ TEST(DoctorJudgement, NamesAMemberThatCannotApplyTheLog) {
   EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong raft-log: "), HasSubstr("db4")));
 }
 
-TEST(DoctorJudgement, NamesADeadMemberWhoseVersionBlocksFeatures) {
+TEST(DoctorJudgement, NamesAMemberThatIsRefusedAsTooOld) {
   DoctorFacts facts = healthy();
   facts.agent->outdated_absent = {"db4"};
-  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("warning features: "), HasSubstr("db4")));
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong versions: "), HasSubstr("db4")));
+  facts.agent->shut_out = true;
+  EXPECT_THAT(complaints(facts), testing::Not(HasSubstr("key file")));
 }
 
 TEST(DoctorJudgement, SaysWhyALearnerIsStuck) {
@@ -322,10 +324,9 @@ TEST(DoctorJudgement, SaysWhoRunsWhichVersion) {
   DoctorFacts facts = healthy();
   facts.agent->members[1].version = "";
   facts.agent->protocol_cluster = 1;
-  EXPECT_THAT(
-      complaints(facts),
-      HasSubstr("warning versions: 0.2.0 on <n1>, <n3>; older than 0.2 on <n2>; the cluster uses "
-                "protocol 1 until all members support 2\n"_named));
+  EXPECT_THAT(complaints(facts),
+              HasSubstr("warning versions: 0.2.0 on <n1>, <n3>; unknown on <n2>; the cluster uses "
+                        "protocol 1 until all members support 2\n"_named));
 }
 
 TEST(DoctorJudgement, FindsWhoseClockIsWrong) {

@@ -63,18 +63,6 @@ Finding unfit_members(const AgentFacts& agent) {
                      {"on the others, ask for the reason", "rollcall doctor"}}};
 }
 
-Finding outdated_absentees(const AgentFacts& agent) {
-  return {
-      .check = "features",
-      .verdict = Verdict::warning,
-      .text =
-          "shards, limits and names with '/' or ':' are refused, because these members may return "
-          "with a version before 0.3: " +
-          first_few(agent.outdated_absent, "more"),
-      .advice = {{"upgrade and start them, or wait until they are forgotten after cleanup-time"},
-                 {"if one has failed for good", "rollcall force-leave NAME"}}};
-}
-
 Finding distant_voters(const AgentFacts& agent) {
   const VoterDistance& far = agent.farthest_voters;
   using Tenths = std::chrono::duration<std::int64_t, std::deci>;
@@ -101,7 +89,6 @@ void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings) {
     findings.push_back(diskless_voters(agent));
   }
   if (!agent.cannot_apply.empty()) findings.push_back(unfit_members(agent));
-  if (!agent.outdated_absent.empty()) findings.push_back(outdated_absentees(agent));
   if (!agent.stuck_learners.empty()) findings.push_back(stuck_learners(agent));
   const Duration timeout = agent.election_timeout;
   if (timeout > Duration::zero() && 2 * agent.farthest_voters.round_trip > timeout) {

@@ -34,7 +34,7 @@ struct RaftFrame {
   raft::VoterId from{};
   raft::VoterId to{};
   raft::Message message;
-  /// The sender leads, and finds all wanted voters at work. Only to a Peer::applies_version_3.
+  /// The sender leads, and finds all wanted voters at work.
   bool is_all_clear = false;
   bool operator==(const RaftFrame&) const = default;
 };
@@ -92,10 +92,9 @@ struct Fetch {
   /// which the voter compares with its own log; or zero.
   raft::Position snapshot;
   std::uint64_t offset = 0;
-  /// Clients' writes need not end the wait. Only to a Peer::applies_version_4.
+  /// Clients' writes need not end the wait.
   bool is_paced = false;
-  /// Writes to these groups end a paced fetch too. Ascending, at most topics_max, and only to a
-  /// Peer::applies_version_6.
+  /// Writes to these groups end a paced fetch too. Ascending, and at most topics_max.
   std::vector<Topic> topics = {};
 
   bool operator==(const Fetch&) const = default;
@@ -144,7 +143,7 @@ struct Renew {
   std::uint64_t token = 0;
   std::string group;
   std::string id;
-  /// As in registry::MemberName. Sent only to a leader with Peer::applies_version_3.
+  /// As in registry::MemberName.
   std::uint64_t incarnation = 0;
   bool operator==(const Renew&) const = default;
 };
@@ -173,7 +172,7 @@ struct CheckFailed {
   bool operator==(const CheckFailed&) const = default;
 };
 
-/// Asks a voter with Peer::applies_version_4 for the changes of groups up to a log index.
+/// Asks a voter for the changes of groups up to a log index.
 struct HistoryRequest {
   LogId log;
   std::uint64_t token = 0;

@@ -152,11 +152,9 @@ struct LogStatus {
   bool is_still_needed = false;
   /// Empty until this member has caught up.
   std::optional<registry::Usage> usage = {};
-  std::size_t groups_max = 0;  // depends on the members' versions
   /// The live members that cannot apply the log.
   std::vector<std::string> cannot_apply = {};
-  /// The members that do not run, and whose old version keeps the log from using the latest
-  /// commands.
+  /// The running members that are refused, because their release is too old.
   std::vector<std::string> outdated_absent = {};
 };
 
@@ -180,9 +178,6 @@ struct Peer {
   bool votes_from_memory = false;
   /// It leaves for good (`rollcall leave`), or has `vote: never`: its vote is another's to take.
   bool gives_up_vote = false;
-  /// It leads the log, and all wanted voters are voting. Said only while a member cannot read that
-  /// from the frames: each change of a record keeps the whole cluster busy.
-  bool finds_voters_whole = false;
   /// It follows a log of which it keeps nothing, so others cannot follow it; but nobody may begin
   /// another one.
   bool knows_a_log = false;
@@ -190,20 +185,7 @@ struct Peer {
   bool is_stopping = false;
   /// An operator wants it to vote (`vote: prefer`).
   bool is_preferred = false;
-  /// It knows the frame Relay.
-  bool relays = false;
-  /// It can apply version 3 of the registry's commands, and reads the all-clear in frames.
-  bool applies_version_3 = false;
-  /// It can apply version 4 of the commands, serves old history, and knows paced fetches.
-  bool applies_version_4 = false;
-  /// It can apply version 5 of the commands.
-  bool applies_version_5 = false;
-  /// It can apply version 6 of the commands, and knows fetches with topics.
-  bool applies_version_6 = false;
-  /// It can apply version 7 of the commands.
-  bool applies_version_7 = false;
-  /// Its registry has stopped, while its Raft may go on. Members say so since 0.4; for older ones,
-  /// see Peers::judged_by().
+  /// Its registry has stopped, while its Raft may go on.
   bool cannot_apply = false;
   /// It leads the cluster only if no other member can (`vote: never`).
   bool avoids_leading = false;
@@ -224,6 +206,8 @@ struct Peer {
   LogId cluster;
   /// Only of this member itself: a cluster that it has met, and could go over to.
   LogId other_cluster;
+  /// Only of this member itself: the running members that it refuses as too old, sorted.
+  std::vector<std::string> outdated;
   /// Roughly, and only of members that store a log. Zero: near, or not known.
   Duration round_trip{};
   std::string zone;     // of its tag "zone"
@@ -236,8 +220,6 @@ struct Peer {
   [[nodiscard]] bool is_gone() const {
     return state == State::left && (gives_up_vote || was_forced_out);
   }
-  /// Whether it can follow a log that needs this version of the commands.
-  [[nodiscard]] bool can_apply(std::uint8_t version) const;
   bool operator==(const Peer&) const = default;
 };
 
@@ -283,8 +265,6 @@ class Peers {
   [[nodiscard]] const Peer* find(std::string_view name) const;
   /// A list in which this peer replaces the one of its name.
   [[nodiscard]] Peers with(const Peer& peer) const;
-  /// A list in which those that are too old for this version of the commands have `cannot_apply`.
-  [[nodiscard]] Peers judged_by(std::uint8_t version) const;
 
  private:
   std::shared_ptr<const Shared> peers_;

@@ -88,12 +88,6 @@ struct Config : ClusterSettings {
   bool stays_on_loopback = false;
   wire::Tags tags;
 
-  /// The latest version of the protocol that this member speaks. An earlier one than the latest is
-  /// for simulations of clusters that are being upgraded.
-  std::uint8_t protocol = wire::protocol_latest;
-  /// The protocol version of members whose tags do not contain one.
-  std::uint8_t protocol_untold = wire::protocol_latest;
-
   /// Proves what members say of themselves, and outlives the node; null: they have no identities.
   const Notary* notary = nullptr;
   /// Members without an identity count, too: for a cluster that is being given them.

@@ -102,13 +102,12 @@ struct Context {
   }
   /// What this node knows, in one number, for others to compare: live records and settings.
   [[nodiscard]] std::uint64_t digest() const { return table.digest() ^ settings_digest; }
-  /// The same for a member that may know facts, which count too.
-  [[nodiscard]] std::uint64_t digest_for(Slot slot) const {
-    if (!tells_facts(slot)) return digest();
-    const std::uint64_t apart = knows_links(slot) ? table.facts().coordinates_digest() : 0;
+  /// The same with the facts. Members that list each other compare this.
+  [[nodiscard]] std::uint64_t digest_with_facts() const {
+    const std::uint64_t apart = table.facts().coordinates_digest();
     return (digest() + table.facts().digest() - apart) ^ (apart & coordinates_bits);
   }
-  /// Since version 3, coordinates change only these bits of it.
+  /// Coordinates change only these bits of it.
   static constexpr std::uint64_t coordinates_bits = 0xFFFF;
   /// All members move at about the same time, which is too much to gossip in a large cluster.
   /// There, only the periodic comparisons spread coordinates.
@@ -116,14 +115,6 @@ struct Context {
     return table.live_count() <= coordinates_gossip_max;
   }
   static constexpr std::size_t coordinates_gossip_max = 128;
-  /// Whether this node and that member tell one another facts.
-  [[nodiscard]] bool tells_facts(Slot slot) const {
-    return std::min(config.protocol, table.at(slot).protocol) >= wire::protocol_with_facts;
-  }
-  /// Whether this node and that member both know links and notices.
-  [[nodiscard]] bool knows_links(Slot slot) const {
-    return std::min(config.protocol, table.at(slot).protocol) >= wire::protocol_with_links;
-  }
   [[nodiscard]] bool has_batches() const { return batch_interval != Duration::zero(); }
   /// Whether this node takes part: answers, probes, spreads.
   [[nodiscard]] bool is_taking_part() const {

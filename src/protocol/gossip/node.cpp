@@ -189,6 +189,10 @@ bool Node::do_seeds_disagree() const {
   return state_->joiner().do_seeds_disagree();
 }
 
+const OutdatedMembers::Names& Node::outdated_members() const {
+  return state_->membership().outdated();
+}
+
 bool Node::is_shut_out() const {
   return state_->joiner().is_shut_out();
 }

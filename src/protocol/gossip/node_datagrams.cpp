@@ -10,12 +10,6 @@ namespace {
 /// Above a round trip, so that two clusters do not answer each other without end.
 constexpr Duration foreign_answer_gap = std::chrono::seconds(1);
 
-/// Whether only members that speak a later version than the first can read it.
-bool is_of_later_version(const wire::Message& message) {
-  return std::holds_alternative<wire::Facts>(message) ||
-         std::holds_alternative<wire::Later>(message);
-}
-
 }  // namespace
 
 void Node::State::count_refusal(wire::DecodeError error) {
@@ -60,10 +54,8 @@ void Node::State::on_datagram(const Address& from, Bytes datagram, LinkId link) 
   heartbeats_.reset();
   while (!reader->at_end()) {
     const auto message = reader->next();
-    const bool is_unknown =
-        context.config.protocol == 1 && message && is_of_later_version(*message);
-    if (!message || is_unknown) {
-      count_refusal(message ? wire::DecodeError::unknown_kind : message.error());
+    if (!message) {
+      count_refusal(message.error());
       break;
     }
     const bool is_for_us =
@@ -88,7 +80,6 @@ void Node::State::introduce_itself(wire::DatagramWriter& writer) const {
 }
 
 void Node::State::add_notices(Slot asker, wire::DatagramWriter& writer) const {
-  if (!context.knows_links(asker)) return;
   const Address& source = arrival_.source;
   if (source.ip != context.table.at(asker).address.ip && !source.is_loopback()) {
     static_cast<void>(writer.add(wire::notice(wire::Notice::seen_at, as_bytes(to_text(source)))));
@@ -110,7 +101,7 @@ void Node::State::answer_ping(const wire::Ping& ping, const Address& from, const
   const auto asker = context.table.find(sender);
   outbox_.send_with(from,
                     wire::Ack{.sequence = ping.sequence,
-                              .digest = asker ? context.digest_for(*asker) : context.digest(),
+                              .digest = asker ? context.digest_with_facts() : context.digest(),
                               .stranger = !asker.has_value(),
                               .lost = context.path.lost()},
                     asker, [&](wire::DatagramWriter& writer) {

@@ -505,7 +505,7 @@ void Node::State::execute(CommandId id, const PingCommand& command) {
     const Address& to = context.table.at(*slot).address;
     if (context.routes.configured_for(to) != Transport::tcp) context.routes.pin(to, LinkId::none);
     pings_.ping(*slot, PingPurpose::sample);
-    if (!command.also_large || !context.knows_links(*slot)) continue;
+    if (!command.also_large) continue;
     pings_.ping_with(*slot, PingPurpose::sample,
                      [](wire::DatagramWriter& writer) { writer.pad(); });
   }

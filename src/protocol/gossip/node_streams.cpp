@@ -134,6 +134,9 @@ void Node::State::answer(StreamId id, const wire::JoinRequest& request, const Li
     return refuse(id, wire::RefusalCode::unproven,
                   "your claim to be '" + std::string(request.self.name) + "' was rejected: " + why);
   }
+  if (const std::string why = membership_.refuse_if_outdated(request.self); !why.empty()) {
+    return refuse(id, wire::RefusalCode::wrong_version, why);
+  }
   let_in(id, request.self);
 }
 
@@ -167,8 +170,7 @@ void Node::State::answer(StreamId id, const wire::SyncOpen& request, const LifeI
     settings_.on_compared(request.settings);
     entries.settings = context.settings;
   }
-  const auto asker = context.table.find(sender);
-  if (asker && context.tells_facts(*asker)) entries.facts = context.table.facts().digest();
+  if (context.table.find(sender)) entries.facts = context.table.facts().digest();
   context.reply(id, entries, AfterReply::keep_open);
 }
 

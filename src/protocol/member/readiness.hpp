@@ -17,7 +17,8 @@ namespace rollcall::member {
 inline std::string why_not_in_cluster(Phase phase, bool is_shut_out, bool may_bootstrap) {
   if (is_shut_out) {
     return "this member is not in the cluster: the members to join have another key, or require "
-           "another identity, or belong to different clusters; its log says which";
+           "another identity, or belong to different clusters, or run a release that is too old; "
+           "its log says which";
   }
   if (phase == Phase::joined || (phase == Phase::alone && may_bootstrap)) return {};
   return "this member is not in the cluster: its phase is " + std::string(to_text(phase));

@@ -3,78 +3,18 @@
 #include "protocol/registry/commands.hpp"
 
 #include <algorithm>
-#include <set>
 #include <type_traits>
 
 #include "base/check.hpp"
 #include "base/leading.hpp"
+#include "protocol/registry/command_head.hpp"
+#include "protocol/registry/frozen_commands.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/marks.hpp"
 #include "protocol/registry/member_codec.hpp"
-#include "protocol/registry/rules.hpp"
 
 namespace rollcall::registry {
 namespace {
-
-enum class Kind : std::uint8_t {
-  join,
-  leave,
-  evict,
-  change_cluster,
-  renumber,
-  release_shards,
-  set_worker,
-  rebalance
-};
-
-/// The first version that has it.
-constexpr std::uint8_t version_of(Kind kind) {
-  if (kind > Kind::renumber) return 5;
-  return kind == Kind::renumber ? 2 : 1;
-}
-
-/// Later versions have further forms of some kinds.
-constexpr bool has_version(Kind kind, std::uint8_t version) {
-  if (version == 7) return kind == Kind::renumber;
-  if (version == 6) return kind == Kind::join || kind == Kind::release_shards;
-  if (version == 4) return kind == Kind::join || kind == Kind::change_cluster;
-  const bool is_of_cluster = kind == Kind::change_cluster || kind == Kind::renumber;
-  if (version == 5) return !is_of_cluster;
-  return version == version_of(kind) || (version == 3 && is_of_cluster);
-}
-
-constexpr std::size_t lease_bytes_min = 14;
-constexpr std::size_t removal_bytes_min = 28;
-constexpr std::size_t grant_bytes = 12;
-
-bool is_request(const RequestId& request) {
-  if (request.client.is_nobody()) return request == RequestId{};
-  return request.answered_below >= 1 && request.sequence >= request.answered_below;
-}
-bool is_eviction(Cause cause) {
-  return cause == Cause::expired || cause == Cause::check_failed || cause == Cause::removed;
-}
-bool is_removal(Cause cause) {
-  return cause == Cause::left || cause == Cause::failed || cause == Cause::removed;
-}
-bool is_cluster_member(const MemberSpec& spec) {
-  return !spec.life.id.is_nobody() && spec.ttl == Duration::zero() &&
-         spec.check.kind == CheckKind::none;
-}
-
-/// Nobody is said twice, or one view would hold two changes of one member.
-template <class Entry>
-bool is_each_once(const std::vector<Entry>& entries) {
-  std::set<std::string_view> ids;
-  return std::ranges::all_of(entries, [&](const Entry& one) { return ids.insert(one.id).second; });
-}
-
-/// A group that clients may change.
-std::string_view read_group(Reader& in) {
-  const std::string_view group = read_group_name(in);
-  in.require(group != cluster_group);
-  return group;
-}
 
 void write_fields(Writer& out, const Join& join, std::uint8_t version) {
   out.text(join.group);
@@ -130,152 +70,37 @@ void write_fields(Writer& out, const Rebalance& rebalance) {
   out.text(rebalance.group);
 }
 
-void read_join(Reader& in, std::uint8_t version, Join& join) {
-  join.group = read_group(in);
-  join.terms = version >= 5 ? read_terms(in) : Terms();
-  read_spec(in, join.member);
-  in.require(!problem_with_terms(join));
-}
-Leave read_leave(Reader& in) {
-  Leave leave;
-  leave.group = read_group(in);
-  leave.id = read_name(in);
-  leave.life = in.life();
-  in.require(!leave.life.id.is_nobody() || leave.life.boot == 0);
-  return leave;
-}
-Evict read_evict(Reader& in) {
-  Evict evict;
-  evict.cause = in.choice(Cause::removed);
-  in.require(is_eviction(evict.cause));
-  const std::size_t count = in.count(batch_entries_max, lease_bytes_min);
-  in.require(count > 0);
-  for (std::size_t i = 0; i < count && in.is_good(); ++i) {
-    LeaseName lease;
-    lease.group = read_group(in);
-    lease.id = read_name(in);
-    lease.granted = in.word<std::uint64_t>();
-    evict.leases.push_back(std::move(lease));
-  }
-  return evict;
-}
-ClusterRemoval read_removal(Reader& in) {
-  ClusterRemoval removal;
-  removal.id = read_name(in);
-  removal.life = in.life();
-  removal.cause = in.choice(Cause::removed);
-  in.require(is_removal(removal.cause) && !removal.life.id.is_nobody());
-  return removal;
-}
-ChangeCluster read_change(Reader& in, std::uint8_t version) {
-  ChangeCluster change;
-  const std::size_t removed = in.count(batch_entries_max, removal_bytes_min);
-  for (std::size_t i = 0; i < removed && in.is_good(); ++i) {
-    change.removed.push_back(read_removal(in));
-  }
-  const std::size_t joined = in.count(batch_entries_max, spec_bytes_min);
-  for (std::size_t i = 0; i < joined && in.is_good(); ++i) {
-    change.joined.push_back(read_spec(in));
-    in.require(is_cluster_member(change.joined.back()));
-  }
-  if (version == 3 || (version == 4 && in.left() > 0)) change.leader = read_name(in);
-  in.require((removed + joined > 0 || !change.leader.empty()) &&
-             removed + joined <= batch_entries_max);
-  in.require(is_each_once(change.removed) && is_each_once(change.joined));
-  return change;
-}
-
-Renumber read_renumber(Reader& in, std::uint8_t version) {
-  Renumber renumber;
-  renumber.keeps_holders = version == 3;
-  renumber.floor = in.word<std::uint64_t>();
-  renumber.log = in.life_id();
-  renumber.is_led = in.flag();
-  in.require(renumber.floor <= renumber_floor_max && renumber.log.is_nobody() == (version == 7));
-  return renumber;
-}
-
-ReleaseShards read_release(Reader& in) {
-  ReleaseShards release;
-  release.group = read_group(in);
-  release.id = read_name(in);
-  release.grants.resize(in.count(shards_per_group_max, grant_bytes));
-  for (Grant& grant : release.grants) {
-    grant.shard = in.word<std::uint32_t>();
-    grant.token = in.word<std::uint64_t>();
-  }
-  return release;
-}
-
-SetWorker read_set_worker(Reader& in) {
-  SetWorker change;
-  change.worker.group = read_group(in);
-  change.worker.id = read_name(in);
-  change.worker.incarnation = in.word<std::uint64_t>();
-  change.state = in.choice(WorkerState::condemned);
-  return change;
-}
-
-Kind kind_of(const Command& command) {
-  return static_cast<Kind>(command.action.index());
+/// Version 7 has only this form.
+bool is_first_command(const Command& command) {
+  const auto* const renumber = std::get_if<Renumber>(&command.action);
+  return renumber != nullptr && renumber->log.is_nobody();
 }
 
 std::uint8_t version_of(const Command& command) {
-  const auto* const renumber = std::get_if<Renumber>(&command.action);
-  if (renumber != nullptr && renumber->log.is_nobody()) return 7;
-  if (command.begins_version_6) return 6;
+  if (is_first_command(command)) return 7;
+  if (begins_version_6(command)) return 6;
   if (needs_version_5(command.action)) return 5;
-  if (command.is_wide) return 4;
-  const auto* const change = std::get_if<ChangeCluster>(&command.action);
-  if (change != nullptr && !change->leader.empty()) return 3;
-  if (renumber != nullptr && renumber->keeps_holders) return 3;
-  return version_of(kind_of(command));
-}
-
-RequestId read_request(Reader& in) {
-  RequestId request;
-  request.client = in.life_id();
-  request.sequence = in.word<std::uint64_t>();
-  request.answered_below = in.word<std::uint64_t>();
-  in.require(is_request(request));
-  return request;
-}
-
-void read_command(Reader& in, std::uint8_t version, Command& command) {
-  const Kind kind = in.choice(Kind::rebalance);
-  in.require(has_version(kind, version));
-  command.request = read_request(in);
-  command.is_wide = version == 4;
-  command.begins_version_6 = version == 6;
-  switch (kind) {
-    case Kind::join:
-      if (kind_of(command) != kind) command.action = Join();
-      read_join(in, version, std::get<Join>(command.action));
-      break;
-    case Kind::leave:
-      command.action = read_leave(in);
-      break;
-    case Kind::evict:
-      command.action = read_evict(in);
-      break;
-    case Kind::change_cluster:
-      command.action = read_change(in, version);
-      break;
-    case Kind::renumber:
-      command.action = read_renumber(in, version);
-      break;
-    case Kind::release_shards:
-      command.action = read_release(in);
-      break;
-    case Kind::set_worker:
-      command.action = read_set_worker(in);
-      break;
-    case Kind::rebalance:
-      command.action = Rebalance{std::string(read_group(in))};
-      break;
+  if (const auto* const renumber = std::get_if<Renumber>(&command.action)) {
+    return renumber->keeps_holders ? 3 : 2;
   }
-  in.require(version == 6 ? wants_version_6(command.action)
-                          : (version == 5) == needs_version_5(command.action));
+  const auto* const change = std::get_if<ChangeCluster>(&command.action);
+  if (!command.is_narrow && (change != nullptr || kind_of(command) == Kind::join)) return 4;
+  return change != nullptr && !change->leader.empty() ? 3 : 1;
+}
+
+bool has_version(Kind kind, std::uint8_t version) {
+  return version == 7 ? kind == Kind::renumber : frozen::has_version(kind, version);
+}
+
+Command read_first_command(Reader& in) {
+  in.require(in.choice(Kind::rebalance) == Kind::renumber);
+  const RequestId request = read_request(in);
+  Renumber renumber;
+  renumber.floor = in.word<std::uint64_t>();
+  renumber.log = in.life_id();
+  renumber.is_led = in.flag();
+  in.require(renumber.floor <= renumber_floor_max && renumber.log.is_nobody());
+  return {.request = request, .action = renumber};
 }
 
 }  // namespace
@@ -343,7 +168,11 @@ std::expected<void, CommandError> decode_command(Bytes bytes, Command& command) 
   const auto version = in.word<std::uint8_t>();
   if (version > command_version) return std::unexpected(CommandError::too_new);
   if (bytes.size() > command_bytes_max) return std::unexpected(CommandError::too_large);
-  read_command(in, version, command);
+  if (version <= frozen::version_max) {
+    frozen::read_command(in, version, command);
+  } else {
+    command = read_first_command(in);
+  }
   if (!in.is_whole()) return std::unexpected(CommandError::malformed);
   return {};
 }

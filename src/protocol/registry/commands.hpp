@@ -23,9 +23,8 @@
 /// 8), then the kind's fields. One command has one form: encode(decode(bytes)) == bytes.
 namespace rollcall::registry {
 
-/// The latest version of the layout, of the limits and of what the commands do. A command carries
-/// the first version that has it. A replica that meets a later one must not guess; see
-/// Registry::apply().
+/// The latest version of the layout, of the limits and of what the commands do. A replica that
+/// meets a later one must not guess; see Registry::apply().
 inline constexpr std::uint8_t command_version = 7;
 
 /// Identifies one request of one client, so that a retry is answered without being executed again.
@@ -167,8 +166,7 @@ struct Rebalance {
 using Action =
     std::variant<Join, Leave, Evict, ChangeCluster, Renumber, ReleaseShards, SetWorker, Rebalance>;
 
-/// Whether it has to do with shards or a limit, or names a group with '/' or ':'. Members of
-/// earlier releases stop at such a command.
+/// Whether it has to do with shards or a limit, or names a group with '/' or ':'.
 bool needs_version_5(const Action& action);
 bool needs_version_5(std::string_view group, const Terms& terms = {});
 
@@ -182,16 +180,19 @@ bool wants_version_6(const Action& action);
 struct Command {
   RequestId request;
   Action action;
-  /// Version 4 of Join and ChangeCluster, which may use the higher limits. Members of earlier
-  /// releases stop at it, so it is used only after the ordinary command has met a limit. A join
-  /// of version 5 always has the higher limits, and does not set this.
-  bool is_wide = false;
-  /// Version 6, which switches the registry to the rules of that version for good. Only for an
-  /// action that wants_version_6(), and only if all members can apply it.
-  bool begins_version_6 = false;
+  // Only commands that an earlier release has written have these.
+  /// A Join or ChangeCluster before version 4, which has the lower limits of limits.hpp.
+  bool is_narrow = false;
+  /// An action that wants_version_6(), but has version 5.
+  bool keeps_old_placement = false;
 
   auto operator<=>(const Command&) const = default;
 };
+
+/// Whether it switches the registry to the rules of version 6, for good.
+inline bool begins_version_6(const Command& command) {
+  return wants_version_6(command.action) && !command.keeps_old_placement;
+}
 
 enum class CommandError : std::uint8_t {
   too_new,    // of a later version: this program is too old to judge it

@@ -37,12 +37,13 @@ std::vector<std::pair<std::string, Command>> commands() {
   ChangeCluster change;
   change.removed = {{"m1", life(1), Cause::failed}, {"m2", life(2), Cause::left}};
   change.joined = {server("m1", 2), server("m3", 1)};
-  return {{"join", {request, Join{"jobs", whole_spec()}}},
+  return {{"join", {request, Join{"jobs", whole_spec()}, /*is_narrow=*/true}},
           {"join-auto", {{}, Join{"auto", client("b")}}},
           {"leave", {request, Leave{"jobs", "a", {}}}},
           {"leave-life", {{}, Leave{"jobs", "worker-1", life(3)}}},
           {"evict", {{}, Evict{Cause::expired, {{"jobs", "a", 1}, {"jobs", "b", 2}}}}},
-          {"change-cluster", {{}, change}},
+          {"change-cluster", {{}, change, /*is_narrow=*/true}},
+          {"change-cluster-4", {{}, change}},
           {"renumber", {{}, Renumber{5'000'000, {1, 2}, true}}}};
 }
 
@@ -56,7 +57,8 @@ TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion5AreWhatIsWritten) {
       {"rebalance", Rebalance{"orders/42"}}};
   Registry registry(LifeId{7, 7});
   for (const auto& [name, action] : actions) {
-    const ByteVector bytes = encode({{}, action});
+    const ByteVector bytes =
+        encode({.action = action, .keeps_old_placement = wants_version_6(action)});
     expect_seed("registry_command_fuzz", name, bytes);
     ASSERT_TRUE(
         registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());
@@ -71,7 +73,7 @@ TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion6AreWhatIsWritten) {
       {"release-shards-6", ReleaseShards{"orders/42", "a", {{2, 1}}}}};
   Registry registry(LifeId{7, 7});
   for (const auto& [name, action] : actions) {
-    const ByteVector bytes = encode({.action = action, .begins_version_6 = true});
+    const ByteVector bytes = encode({.action = action});
     expect_seed("registry_command_fuzz", name, bytes);
     ASSERT_TRUE(
         registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());

@@ -12,14 +12,14 @@
 namespace rollcall::registry {
 
 inline constexpr std::size_t groups_max = 250'000;
-/// The limit before version 4. Only a wide command (commands.hpp) goes beyond it.
+/// The limit for a Command::is_narrow.
 inline constexpr std::size_t narrow_groups_max = 10'000;
 inline constexpr std::size_t empty_groups_max = narrow_groups_max;
 inline constexpr std::size_t members_max = 250'000;  // of all groups together
 inline constexpr std::size_t members_per_group_max = 100'000;
 /// Of all members' ids, addresses, meta and checks together; see content_bytes().
 inline constexpr std::size_t content_bytes_max = 256UL << 20U;
-/// Beyond the limits above, a wide command may use this much for the group `cluster`.
+/// Beyond the limits above, a command that is not narrow may use this much for the group `cluster`.
 inline constexpr std::size_t cluster_reserve_members = 20'000;
 inline constexpr std::size_t cluster_reserve_bytes = 16UL << 20U;
 

@@ -12,8 +12,7 @@ namespace rollcall::registry {
 
 /// The check of a loopback address, which means the client on only one host.
 ///
-/// It is stored as a check of the URL local://MEMBER@HOST/TARGET. Earlier releases store such a URL
-/// too, but do not check it.
+/// It is stored as a check of the URL local://MEMBER@HOST/TARGET.
 ///
 /// Source: PROTOCOL.md, "Checks".
 struct LocalCheck {

@@ -27,7 +27,7 @@ struct Origin {
   bool operator==(const Origin&) const = default;
 };
 
-/// Empty if the join came through an older agent, or its meta had no room.
+/// Empty if its meta had no room, or if it joined before release 0.4.
 std::optional<Origin> origin_of(const Record& record);
 
 /// Replaces any origin that the client has sent. `present` is the entry with the join's id, or

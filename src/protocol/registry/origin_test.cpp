@@ -58,7 +58,6 @@ TEST_F(StoredLeaseTest, KeepsItsOriginInASnapshotThatOlderMembersRead) {
   registry_ = Registry::restore(registry_.snapshot(), {7, 7}).value();
 
   EXPECT_EQ(origin_of(member("a").spec), (Origin{joined_time, first_agent, "billing team"}));
-  EXPECT_EQ(registry_.needed_version(), 2);
 }
 
 TEST_F(StoredLeaseTest, IsFoundByItsAgentAfterAChangeAndASnapshot) {
@@ -142,7 +141,6 @@ TEST_F(StoredLeaseTest, IsNotDrainedByTheLateMarkOfAnEarlierIncarnation) {
 
   EXPECT_EQ(losses(drain("a", member("a").since)), "a drained;");
   EXPECT_TRUE(is_drained(registry_, group_, member("a")));
-  EXPECT_EQ(registry_.needed_version(), 1);
 }
 
 TEST_F(StoredLeaseTest, IsLostForTheReasonThatItsEvictionShows) {

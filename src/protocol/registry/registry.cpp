@@ -92,9 +92,8 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
     applied.result = result_of(Status::malformed);
     return applied;
   }
-  needed_version_ = std::max(needed_version_, std::to_integer<std::uint8_t>(entry.command.front()));
   has_version_5_ = has_version_5_ || needs_version_5(command_.action);
-  if (command_.begins_version_6 && !has_version_6_) begin_version_6();
+  if (begins_version_6(command_) && !has_version_6_) begin_version_6();
   Applied applied = run(command_);
   if (!std::holds_alternative<Join>(command_.action)) command_ = {};  // batches can be large
   return applied;
@@ -230,7 +229,7 @@ bool Registry::has_room(std::size_t members, std::size_t bytes) const {
 }
 
 bool Registry::may_use_reserve() const {
-  return command_.is_wide && std::holds_alternative<ChangeCluster>(command_.action);
+  return !command_.is_narrow && std::holds_alternative<ChangeCluster>(command_.action);
 }
 
 bool Registry::may_resize(std::size_t bytes_before, std::size_t bytes_after) const {
@@ -417,14 +416,13 @@ void Registry::make_view(Group& group, ViewDelta& draft, Applied& applied) {
 
 Group* Registry::find_or_make(std::string_view name) {
   if (Group* const group = groups_.find(name)) return group;
-  const bool may_widen = command_.is_wide || command_.begins_version_6 ||
-                         needs_version_5(command_.action) || groups_.size() > narrow_groups_max;
+  const bool may_widen = !command_.is_narrow || groups_.size() > narrow_groups_max;
   const std::size_t limit = may_widen ? groups_max : narrow_groups_max;
   if (groups_.size() >= limit && !forget_an_empty_group()) return nullptr;
   return &groups_.add(Group(std::string(name), forgotten_number_));
 }
 
-/// Once few groups are in use, the registry returns to what earlier releases can read.
+/// Once few groups are in use, the registry returns to narrow_groups_max.
 bool Registry::has_too_many_empty_groups() const {
   if (groups_.size() <= narrow_groups_max) return false;
   const std::size_t used = groups_.size() - groups_.empty_count();

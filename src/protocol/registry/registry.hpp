@@ -122,17 +122,14 @@ class Registry {
   [[nodiscard]] bool has_ended(const MemberName& name) const;
   [[nodiscard]] const Group& cluster() const { return *find(cluster_group); }
   [[nodiscard]] Usage usage() const;
-  /// Whether it has more than members of earlier releases can read.
+  /// Whether it is beyond the limits of snapshots before version 4.
   [[nodiscard]] bool is_wide() const;
-  /// Whether a command of version 5 or later was ever applied. Members of earlier releases then
-  /// cannot follow.
+  /// Whether a command of version 5 or later was ever applied. Snapshots then have terms and
+  /// shards.
   [[nodiscard]] bool has_version_5() const { return has_version_5_; }
   /// Whether a command of version 6 was ever applied. From that command on, shards are placed as
   /// ShardTable::use_version_6() says.
   [[nodiscard]] bool has_version_6() const { return has_version_6_; }
-  /// The highest version of the snapshot and the commands that this state was built from. A member
-  /// must know that version to follow the same log.
-  [[nodiscard]] std::uint8_t needed_version() const { return needed_version_; }
   /// By name, also those without members.
   [[nodiscard]] const std::set<std::string_view>& sharded_groups() const {
     return groups_.sharded();
@@ -244,7 +241,6 @@ class Registry {
   std::uint64_t forgotten_number_ = 0;
   bool has_version_5_ = false;
   bool has_version_6_ = false;
-  std::uint8_t needed_version_ = 0;  // no result depends on it, so members may differ
   History cluster_history_;
   History history_;
   Sessions sessions_;

@@ -274,13 +274,18 @@ TEST_F(RegistryTest, StopsAtACommandOfALaterVersion) {
 TEST_F(RegistryTest, ForgetsAnEmptyGroupOnlyForANewOneAndNeverGoesBackBehindItsNumber) {
   for (std::size_t i = 0; i + 1 < narrow_groups_max; ++i) {
     const std::string name = "g" + std::to_string(i);
-    const ByteVector bytes = encode({.request = {}, .action = Join{name, client("a"_id)}});
+    const ByteVector bytes = encode({.action = Join{name, client("a"_id)}, .is_narrow = true});
     ASSERT_TRUE(registry_.apply({.term = 1, .index = ++index_, .command = bytes}).has_value());
   }
-  EXPECT_EQ(join("one-more", client("a"_id)), Status::too_many_groups);
+  const auto join_one_more = [this] {
+    const ByteVector bytes =
+        encode({.action = Join{"one-more", client("a"_id)}, .is_narrow = true});
+    return registry_.apply({.term = 1, .index = ++index_, .command = bytes})->result.status;
+  };
+  EXPECT_EQ(join_one_more(), Status::too_many_groups);
   apply(Leave{"g5", "a"_id, {}});
   apply(Leave{"g3", "a"_id, {}});
-  EXPECT_EQ(join("one-more", client("a"_id)), Status::done);
+  EXPECT_EQ(join_one_more(), Status::done);
   EXPECT_EQ(registry_.find("g5"), nullptr);
   EXPECT_NE(registry_.find("g3"), nullptr);
   EXPECT_EQ(view("one-more"), "3 joined: <#a>"_named);
@@ -298,7 +303,7 @@ Status apply_next(Registry& registry, const Command& command) {
 TEST_F(RegistryTest, GoesBeyondTheNarrowLimitOfGroupsOnlyAfterAWideJoin) {
   const auto lock = [this](std::size_t number, bool is_wide = false) {
     return apply_next(registry_,
-                      {{}, Join{"job-" + std::to_string(number), client("a"_id)}, is_wide});
+                      {{}, Join{"job-" + std::to_string(number), client("a"_id)}, !is_wide});
   };
   for (std::size_t i = 1; i < narrow_groups_max; ++i) ASSERT_EQ(lock(i), Status::done);
   EXPECT_EQ(lock(0), Status::too_many_groups);
@@ -324,13 +329,13 @@ TEST_F(RegistryTest, HasRoomForTheClusterWhenClientsHaveFilledIt) {
     return apply_next(registry_, {{},
                                   Join{"web-" + std::to_string(number % 3),
                                        client("worker-" + std::to_string(number))},
-                                  is_wide});
+                                  !is_wide});
   };
   for (std::size_t i = 0; i < members_max; ++i) ASSERT_EQ(add(i), Status::done);
   const ChangeCluster newcomer{{}, {server("m1"_host, 1)}};
 
-  EXPECT_EQ(apply_next(registry_, {{}, newcomer}), Status::too_many_members);
-  EXPECT_EQ(apply_next(registry_, {{}, newcomer, /*is_wide=*/true}), Status::done);
+  EXPECT_EQ(apply_next(registry_, {{}, newcomer, /*is_narrow=*/true}), Status::too_many_members);
+  EXPECT_EQ(apply_next(registry_, {{}, newcomer}), Status::done);
   EXPECT_EQ(add(members_max, /*is_wide=*/true), Status::too_many_members);
   EXPECT_EQ(add(0), Status::unchanged);
   EXPECT_TRUE(Registry::restore(registry_.snapshot(), registry_.cluster_id()));

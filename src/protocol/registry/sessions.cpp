@@ -62,8 +62,6 @@ std::string_view to_text(Status status) {
       return "id-in-use";
     case Status::too_many_shards:
       return "too-many-shards";
-    case Status::needs_upgrade:
-      return "needs-upgrade";
   }
   ROLLCALL_CHECK(false);
 }

@@ -38,7 +38,6 @@ enum class Status : std::uint8_t {
   other_terms,      // the group has another limit, or another number of shards
   id_in_use,        // another worker or candidate has the id
   too_many_shards,  // shards_max or sharded_groups_max
-  needs_upgrade,    // not proposed, because a member could not apply the command
 };
 /// "done", "no-such-group".
 std::string_view to_text(Status status);

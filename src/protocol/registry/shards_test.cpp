@@ -21,7 +21,7 @@ class SharedGroup {
  public:
   Status apply(const Action& action) {
     const ByteVector bytes =
-        encode({.action = action, .begins_version_6 = is_upgraded && wants_version_6(action)});
+        encode({.action = action, .keeps_old_placement = !is_upgraded && wants_version_6(action)});
     return registry.apply({.term = 1, .index = registry.index() + 1, .command = bytes})
         ->result.status;
   }

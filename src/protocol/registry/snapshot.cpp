@@ -36,7 +36,7 @@ constexpr std::size_t met_log_bytes = 17;
 constexpr std::size_t name_bytes_min = 3;
 constexpr std::size_t group_name_bytes_max = 128;
 
-/// As low as possible, so that members of the release before can read it.
+/// The lowest that can hold the state. Readers refuse any other.
 std::uint8_t version_for(const Registry& registry, const History& of_cluster) {
   if (registry.has_version_6()) return 6;
   if (registry.has_version_5()) return 5;
@@ -319,7 +319,6 @@ struct Registry::SnapshotReader {
   void read_all(std::uint8_t version) {
     registry.has_version_5_ = version >= 5;
     registry.has_version_6_ = version >= 6;
-    registry.needed_version_ = version;
     registry.term_ = in.word<std::uint64_t>();
     registry.index_ = in.word<std::uint64_t>();
     registry.forgotten_number_ = in.word<std::uint64_t>();

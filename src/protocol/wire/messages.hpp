@@ -23,16 +23,10 @@
 namespace rollcall::wire {
 
 inline constexpr std::uint8_t version = 1;
-/// The protocol version that a member supports, as it announces it. A member only uses the
-/// additions of a version while all live members support it. Version 2: unknown messages that
-/// contain their size are skipped; settings may have more values; a stream's body may continue
-/// after the known fields; members exchange facts. Version 3: notices, links, and
-/// probe-interval auto.
+/// The protocol versions that a member supports, as it announces them. A member sends what a later
+/// version adds only to members that announce it.
 inline constexpr std::uint8_t protocol_latest = 3;
-inline constexpr std::uint8_t protocol_with_links = 3;
-inline constexpr std::uint8_t protocol_with_batches = 3;
-inline constexpr std::uint8_t protocol_with_facts = 2;
-inline constexpr std::uint8_t protocol_oldest = 1;
+inline constexpr std::uint8_t protocol_oldest = 3;
 /// A datagram that we send is never longer, so that it crosses an Ethernet link unfragmented,
 /// with room for IPv6, UDP and a seal.
 inline constexpr std::size_t datagram_bytes_max = 1400;
@@ -374,11 +368,9 @@ enum class RefusalCode : std::uint8_t {
   unproven = 7       // the asker does not prove that it is the member that it says
 };
 
-/// The versions of the frames of the agreement that this program speaks. Version 1 had a hello
-/// without a version.
+/// The versions of the frames of the agreement that this program speaks.
 inline constexpr std::uint8_t agreement_version = 3;
-inline constexpr std::uint8_t agreement_version_with_repeats = 3;
-inline constexpr std::uint8_t agreement_version_oldest = 2;
+inline constexpr std::uint8_t agreement_version_oldest = 3;
 /// Begins a stream for frames of the agreement (consensus/frames.hpp), which follow the welcome in
 /// both directions until one side closes it. The name is that of the member that opens it.
 struct AgreementHello {

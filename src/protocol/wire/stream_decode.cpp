@@ -234,16 +234,14 @@ std::string_view get_proof(BodyReader& in) {
 
 void get(BodyReader& in, AgreementHello& hello) {
   hello.name = get_member_name(in);
-  hello.version = hello.oldest = 1;
-  if (in.left() == 0) return;  // version 1 does not say so
   hello.version = in.u8();
   hello.oldest = in.u8();
-  in.require(hello.version > 1 && hello.oldest > 0 && hello.oldest <= hello.version);
+  in.require(hello.oldest > 0 && hello.oldest <= hello.version);
   hello.proof = get_proof(in);
 }
 void get(BodyReader& in, AgreementWelcome& welcome) {
   welcome.name = get_member_name(in);
-  welcome.version = in.left() == 0 ? std::uint8_t{1} : in.u8();
+  welcome.version = in.u8();
   in.require(welcome.version > 0);
   welcome.proof = get_proof(in);
 }

@@ -261,7 +261,6 @@ template <class Writer>
 void put(Writer& out, const AgreementHello& hello) {
   put_kind(out, Kind::agreement_hello);
   put_name(out, hello.name);
-  if (hello.version == 1) return;
   out.u8(hello.version);
   out.u8(hello.oldest);
   put_proof(out, hello.proof);
@@ -271,7 +270,6 @@ template <class Writer>
 void put(Writer& out, const AgreementWelcome& welcome) {
   put_kind(out, Kind::agreement_welcome);
   put_name(out, welcome.name);
-  if (welcome.version == 1) return;
   out.u8(welcome.version);
   put_proof(out, welcome.proof);
 }

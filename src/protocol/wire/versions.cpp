@@ -5,7 +5,7 @@
 #include <charconv>
 #include <optional>
 
-#include "protocol/wire/tags.hpp"
+#include "base/releases.hpp"
 
 namespace rollcall::wire {
 namespace {
@@ -32,9 +32,8 @@ SpokenVersions parse_versions(std::string_view text) {
   return versions;
 }
 
-std::uint8_t protocol_in(Bytes tags, std::uint8_t untold) {
-  const auto text = find_tag(tags, version_tag);
-  return text ? parse_versions(*text).latest : untold;
+bool is_outdated(const SpokenVersions& versions) {
+  return versions.latest < protocol_oldest || is_before_previous_release(versions.software);
 }
 
 }  // namespace rollcall::wire

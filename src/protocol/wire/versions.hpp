@@ -7,7 +7,7 @@
 
 #include "protocol/wire/messages.hpp"
 
-/// The versions of this protocol that a member supports, from its tags: "1-2 0.2.0".
+/// The versions of this protocol that a member supports, from its tags: "3-3 0.5.0".
 ///
 /// Source: PROTOCOL.md, "Records".
 namespace rollcall::wire {
@@ -24,7 +24,7 @@ struct SpokenVersions {
 /// What the tag's value says; version 1 alone where it is written otherwise.
 SpokenVersions parse_versions(std::string_view text);
 
-/// The latest version that a member with these tags supports; `untold` if they do not contain one.
-std::uint8_t protocol_in(Bytes tags, std::uint8_t untold);
+/// Whether a member that announces this is too old to run beside this program.
+bool is_outdated(const SpokenVersions& versions);
 
 }  // namespace rollcall::wire

@@ -368,7 +368,6 @@ void AgreementLoop::on_log(consensus::LogEvent event) {
     agreement_.set_wall_clock(now, std::chrono::system_clock::now());
     agreement_.on_log(std::move(event), now, effects_);
   });
-  engine_->require_version(registry().needed_version());
 }
 
 void AgreementLoop::send(const std::string& to, consensus::Frame frame) {
@@ -408,7 +407,7 @@ void AgreementLoop::on_peer_frame(const std::string& from, consensus::Frame fram
 }
 
 void AgreementLoop::take_frame(const std::string& from, consensus::Frame frame) {
-  if (const auto refusal = front_.refusal_of(from, frame)) return send(from, *refusal);
+  if (const auto refusal = member::refusal_of(frame)) return send(from, *refusal);
   if (!member::is_for_agreement(frame)) return engine_->on_frame(from, std::move(frame));
   drive([&](Instant now) { agreement_.on_frame(from, frame, now, effects_); });
 }

@@ -16,7 +16,7 @@ namespace {
 std::vector<LimitUsage> limits_in(const consensus::LogStatus& status) {
   if (!status.usage) return {};
   const registry::Usage& used = *status.usage;
-  return {{"groups", used.groups - used.empty_groups, status.groups_max},
+  return {{"groups", used.groups - used.empty_groups, registry::groups_max},
           {"members", used.members, registry::members_max},
           {"largest_group", used.largest_group, registry::members_per_group_max},
           {"bytes", used.content_bytes, registry::content_bytes_max},

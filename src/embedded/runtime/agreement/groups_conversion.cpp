@@ -161,11 +161,8 @@ Error error_of_status(registry::Status status, const std::string& group, const s
     case Status::lease_renewed:
       return {ErrorCode::not_allowed, "'" + id + "' has just joined again; try again", "id"};
     case Status::too_many_groups:
-      return full(
-          "no more groups can be in use at once: the limit is " +
-          std::to_string(registry::groups_max) + ", or " +
-          std::to_string(registry::narrow_groups_max) +
-          " while a member's version is too old or unknown; release locks, or upgrade all members");
+      return full("no more groups can be in use at once: the limit is " +
+                  std::to_string(registry::groups_max) + "; release locks");
     case Status::too_many_members:
       return full("all groups together have " + std::to_string(registry::members_max) +
                   " members, which is the limit; have some leave");
@@ -189,10 +186,6 @@ Error error_of_status(registry::Status status, const std::string& group, const s
                   std::to_string(registry::shards_max) + " shards, or more than " +
                   std::to_string(registry::sharded_groups_max) +
                   " groups would have shards; these are the limits");
-    case Status::needs_upgrade:
-      return {ErrorCode::not_ready,
-              "this agent does not know the versions of all members yet; try again",
-              {}};
     case Status::too_many_requests:
       return {
           ErrorCode::overloaded, "too many requests of this agent are in progress; try again", {}};
@@ -454,16 +447,7 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
                                      " workers, which is the limit",
                                  "group"});
   }
-  const consensus::Peer* const outdated =
-      result.status == Status::needs_upgrade ? agreement.member_before_version_5() : nullptr;
-  if (outdated == nullptr) return to_outcome(result, group, id);
-  std::string why = version_5_text("the member " + outdated->name);
-  if (outdated->state == consensus::Peer::State::failed) {
-    why += ", or if it has failed for good, run 'rollcall force-leave " + outdated->name + "'";
-  } else if (outdated->state == consensus::Peer::State::left) {
-    why += " and start it, or wait until it is forgotten after cleanup-time";
-  }
-  return std::unexpected(Error{ErrorCode::not_allowed, std::move(why), "group"});
+  return to_outcome(result, group, id);
 }
 
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,

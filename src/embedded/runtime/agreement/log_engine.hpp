@@ -60,8 +60,6 @@ class LogEngine {
   virtual void take_turn() = 0;
   /// Everybody known, by name, whenever that changed.
   virtual void on_peers(const consensus::Peers& peers) = 0;
-  /// As in consensus::Replica.
-  virtual void require_version(std::uint8_t /*version*/) {}
   /// Frames up to FetchReply (frames.hpp).
   virtual void on_frame(const std::string& from, consensus::Frame frame) = 0;
   virtual void on_unreachable(const std::string& peer) = 0;

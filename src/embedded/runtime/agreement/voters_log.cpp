@@ -114,11 +114,6 @@ void VotersLogImpl::on_peers(const consensus::Peers& peers) {
   drive([&](Instant now) { replica_.on_peers(peers, now, effects_); });
 }
 
-void VotersLogImpl::require_version(std::uint8_t version) {
-  if (version <= replica_.required_version()) return;
-  drive([&](Instant now) { replica_.require_version(version, now, effects_); });
-}
-
 void VotersLogImpl::on_frame(const std::string& from, consensus::Frame frame) {
   drive([&](Instant now) { replica_.on_frame(from, std::move(frame), now, effects_); });
 }

@@ -40,7 +40,6 @@ class VotersLogImpl final : public VotersLog {
   void start() override { on_due(); }
   void take_turn() override;
   void on_peers(const consensus::Peers& peers) override;
-  void require_version(std::uint8_t version) override;
   void on_frame(const std::string& from, consensus::Frame frame) override;
   void on_unreachable(const std::string& peer) override;
   void propose(consensus::ProposalToken token, SharedBytes command) override;

@@ -60,7 +60,6 @@ gossip::Config make_config(const Options& options) {
   config.name = options.name;
   config.tags = options.tags;
   member::add_version_tag(config.tags);
-  config.protocol_untold = 1;  // rollcall 0.1 does not say it
   config.profile = options.profile;
   config.transport = options.transport;
   config.leave_timeout = options.leave_timeout;

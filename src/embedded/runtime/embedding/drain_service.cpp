@@ -16,23 +16,6 @@
 namespace rollcall::runtime {
 namespace {
 
-std::optional<Error> objection_to_drain(const AgreementLoop& loop, const LeaseHolder& name,
-                                        const registry::Member& member) {
-  if (member.spec.ttl() == Duration::zero()) {
-    return Error{ErrorCode::not_allowed,
-                 "'" + name.id + "' has no lease in the group '" + name.group +
-                     "', so nothing shows when its work has ended; stop it, and then use "
-                     "'rollcall group remove'",
-                 "id"};
-  }
-  const std::string& older = loop.agreement().older_live_member();
-  if (older.empty()) return std::nullopt;
-  return Error{ErrorCode::not_allowed,
-               "draining a lease needs version 0.4 on all running members, and " + older +
-                   " is older; upgrade it first, or stop the holder on its host",
-               "group"};
-}
-
 /// On the agreement's thread, after a read.
 void drain_lease(AgreementLoop& loop, const LeaseHolder& name, Duration timeout,
                  const Groups::Callback<GroupOutcome>& done) {
@@ -42,8 +25,13 @@ void drain_lease(AgreementLoop& loop, const LeaseHolder& name, Duration timeout,
         Error{ErrorCode::unknown_member,
               "the group '" + name.group + "' has no member '" + name.id + "' (any more)", "id"}));
   }
-  if (auto error = objection_to_drain(loop, name, *member)) {
-    return done(std::unexpected(*std::move(error)));
+  if (member->spec.ttl() == Duration::zero()) {
+    return done(std::unexpected(
+        Error{ErrorCode::not_allowed,
+              "'" + name.id + "' has no lease in the group '" + name.group +
+                  "', so nothing shows when its work has ended; stop it, and then use "
+                  "'rollcall group remove'",
+              "id"}));
   }
   const GroupOutcome outcome{.changed = !registry::is_drained(loop.registry(), name.group, *member),
                              .group = name.group,

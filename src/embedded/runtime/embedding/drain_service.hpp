@@ -14,8 +14,7 @@
 namespace rollcall::runtime {
 
 /// Asks a worker for all its shards, or any other member to stop. The latter's lease is not renewed
-/// any more, and the outcome has its incarnation. Errors: not_allowed, if it has no lease, or if an
-/// older member runs.
+/// any more, and the outcome has its incarnation. Errors: not_allowed, if it has no lease.
 void drain_member(Groups& groups, const LeaseHolder& member, Groups::Timeout timeout,
                   Groups::Callback<GroupOutcome> done);
 

@@ -167,7 +167,7 @@ void submit_join(AgreementLoop& loop, registry::Join join, const std::string& to
 void join_when_known(AgreementLoop& loop, registry::Action action, const std::string& token_name,
                      Duration timeout, AgreementLoop::OnResult done) {
   auto& join = std::get<registry::Join>(action);
-  if (!begins_later_version(loop, action) && !loop.must_read_before(join, io::current_instant()) &&
+  if (!loop.must_read_before(join, io::current_instant()) &&
       !election::would_renew_drained(join, loop.registry())) {
     return submit_join(loop, std::move(join), token_name, timeout, std::move(done));
   }
@@ -279,8 +279,7 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
   run_caught_up<Priority::urgent>(
       loop_, consensus::topic_of(holder.group), std::move(done),
       [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
-        const bool may_guess = holder.incarnation == 0 && loop.read_gate().is_open() &&
-                               loop.agreement().releases_by_incarnation();
+        const bool may_guess = holder.incarnation == 0 && loop.read_gate().is_open();
         election::Renewal renewal(
             {std::move(holder.group), std::move(holder.id), holder.incarnation},
             may_guess ? &loop.registry() : nullptr);

@@ -144,13 +144,6 @@ inline void attend_soon(AgreementLoop& loop, consensus::Topic topic) {
   });
 }
 
-/// Whether all members can apply a command of version 5 or 6 depends on who is in the cluster, so
-/// the first such command waits for a read.
-inline bool begins_later_version(const AgreementLoop& loop, const registry::Action& action) {
-  return (!loop.registry().has_version_5() && registry::needs_version_5(action)) ||
-         loop.agreement().begins_version_6(action);
-}
-
 /// On the agreement's thread: reads, and then calls submit(time that is left, done).
 template <class Submit>
 void submit_after_read(AgreementLoop& loop, Duration timeout, AgreementLoop::OnResult done,
@@ -163,18 +156,6 @@ void submit_after_read(AgreementLoop& loop, Duration timeout, AgreementLoop::OnR
     const bool is_overloaded = !read && read.error() == consensus::RequestFailure::overloaded;
     done(std::unexpected(is_overloaded ? read.error() : consensus::RequestFailure::no_leader));
   });
-}
-
-/// On the agreement's thread, for any action but a join.
-inline void submit_when_known(AgreementLoop& loop, registry::Action action, Duration timeout,
-                              AgreementLoop::OnResult done) {
-  if (!begins_later_version(loop, action)) {
-    return loop.submit(std::move(action), timeout, std::move(done));
-  }
-  submit_after_read(loop, timeout, std::move(done),
-                    [&loop, action = std::move(action)](Duration left, auto answer) {
-                      loop.submit(action, left, std::move(answer));
-                    });
 }
 
 struct ReadTerms {

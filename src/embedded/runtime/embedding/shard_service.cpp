@@ -33,15 +33,11 @@ std::shared_ptr<AgreementLoop> loop_or_refuse(const Groups& groups,
   return nullptr;
 }
 
-/// On the agreement's thread, with a registry that is up to date or has version 5.
+/// On the agreement's thread.
 void submit_for_worker(AgreementLoop& loop, const LeaseHolder& worker,
                        const registry::Action& action, Duration timeout,
                        const Groups::Callback<GroupOutcome>& answer) {
-  // Then no group has shards, and the command would only shut out older members.
-  if (!loop.registry().has_version_5()) {
-    return answer(std::unexpected(no_shards_error(worker.group)));
-  }
-  submit_when_known(loop, action, timeout, [&loop, worker, answer](const auto& result) {
+  loop.submit(action, timeout, [&loop, worker, answer](const auto& result) {
     if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
     if (result->status == registry::Status::other_terms) {
       return answer(std::unexpected(no_shards_error(worker.group)));
@@ -65,11 +61,7 @@ void post_for_worker(const std::shared_ptr<AgreementLoop>& shared, const LeaseHo
                                                                     const auto& answer) {
     submit_for_worker(loop, worker, action, timeout, answer);
   };
-  run<Priority::urgent>(shared, std::move(done),
-                        [submit, timeout](AgreementLoop& loop, auto answer) {
-                          if (loop.registry().has_version_5()) return submit(loop, answer);
-                          after_read(loop, timeout, std::move(answer), submit);
-                        });
+  run<Priority::urgent>(shared, std::move(done), submit);
 }
 
 registry::SetWorker state_command(const LeaseHolder& worker, ShardMap::WorkerState state) {

@@ -148,18 +148,6 @@ void EtcdLog::check_ability() {
   candidacy_.set_willing(is_willing());
 }
 
-/// Earlier releases keep the key although they have stopped applying the log.
-void EtcdLog::depose_outdated_leader() {
-  const registry::Registry* const state = host_.applied_state();
-  if (!leader_ || term_ != 0 || !is_willing() || state == nullptr) return;
-  const consensus::Peer* const peer = peers_.find(leader_->claim.name);
-  if (peer == nullptr) return;
-  if ((state->has_version_5() && !peer->applies_version_5) ||
-      (state->has_version_6() && !peer->applies_version_6)) {
-    candidacy_.depose(leader_->term);
-  }
-}
-
 void EtcdLog::prepare_to_leave(consensus::Departure, std::function<void()> done) {
   is_leaving_ = true;
   resign(scope_.wrap([this, done = std::move(done)] { boost::asio::post(io_, done); }));
@@ -247,7 +235,6 @@ void EtcdLog::on_leader(const std::optional<Leader>& leader) {
   // Of an earlier life of this member, or with a lease that is lost.
   const bool is_left_over = leader_ && !is_own && leader_->claim.name == config_.self;
   if (is_left_over) candidacy_.depose(leader_->term);
-  depose_outdated_leader();
   tell_leadership();
 }
 
@@ -342,7 +329,6 @@ void EtcdLog::take_turn() {
 void EtcdLog::look_around() {
   look_timer_.after(look_interval, [this] { look_around(); });
   check_ability();
-  depose_outdated_leader();
   tell_leadership();
   std::string found = follower_.trouble();
   if (found.empty()) found = client_.trouble();

@@ -77,7 +77,6 @@ class EtcdLog final : public LogEngine,
   void depose_failed_leader(const consensus::Peers& peers);
   void monitor_writer();
   void check_ability();
-  void depose_outdated_leader();
   void resign(std::function<void()> done);
   [[nodiscard]] bool is_willing() const { return can_apply_ && !has_left_ && !is_leaving_; }
   void lead(std::uint64_t term);

@@ -99,7 +99,7 @@ void PeerLinks::Link::on_answer(const std::expected<Bytes, StreamFailure>& frame
   }
   is_welcome_ = true;
   life_ = head->envelope.sender;
-  if (welcome->version >= wire::agreement_version_with_repeats) repeats_.emplace();
+  repeats_.emplace();
   resume();
 }
 
@@ -125,7 +125,7 @@ void PeerLinks::Link::begin(AgreementStream stream) {
       welcome);
   write(std::move(welcome));
   stall_ = {};  // the welcome must not be repeated on another stream
-  if (version >= wire::agreement_version_with_repeats) repeats_.emplace();
+  repeats_.emplace();
   read();
 }
 
@@ -205,7 +205,7 @@ bool PeerLinks::Link::take_frames() {
     if (end_ - begin_ < frame_length_bytes + length) break;
     const Bytes frame = Bytes(buffer_).subspan(begin_ + frame_length_bytes, length);
     begin_ += frame_length_bytes + length;
-    owner_->on_frame_bytes(*this, repeats_ ? repeats_->restore(frame) : frame);
+    owner_->on_frame_bytes(*this, repeats_->restore(frame));
     if (is_closed()) return false;
   }
   return true;

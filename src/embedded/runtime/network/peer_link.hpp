@@ -79,7 +79,7 @@ class PeerLinks::Link : public std::enable_shared_from_this<Link> {
 
   std::shared_ptr<FrameStream> opening_;  // until it is established
   SealedSocket socket_;
-  std::optional<FrameRepeats> repeats_;  // if both ends know them
+  std::optional<FrameRepeats> repeats_;  // after the welcome
   ByteVector writing_;
   ByteVector buffer_;  // what arrived lies from begin_ to end_
   std::size_t begin_ = 0;

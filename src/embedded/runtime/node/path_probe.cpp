@@ -71,8 +71,7 @@ std::string paths_json(const Look& look, const MemberList& members,
     json.append("\",\"stream\":").append(word(look.reached.contains(name)));
     const auto largest = address ? heard.find(*address) : heard.end();
     const bool is_heard = largest != heard.end();
-    const bool is_small_only = is_heard && member->protocol >= wire::protocol_with_links &&
-                               member->state == MemberState::alive &&
+    const bool is_small_only = is_heard && member->state == MemberState::alive &&
                                largest->second < wire::datagram_bytes_max;
     json.append(",\"heard\":").append(word(is_heard));
     json.append(",\"small_only\":").append(word(is_small_only)).append("}");

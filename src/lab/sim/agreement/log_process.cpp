@@ -11,18 +11,12 @@ using consensus::RequestToken;
 
 namespace {
 
-/// Replaces what a member with this defect cannot read by something that no registry can.
-void spoil_for(Defect defect, const LifeId& cluster, consensus::LogEvent& event) {
-  if (defect == Defect::none) return;
-  const bool reads_nothing = defect == Defect::unreadable_log;
+/// Replaces a command or a snapshot by one that no registry can read.
+void spoil(consensus::LogEvent& event) {
   if (auto* const one = std::get_if<consensus::Committed>(&event)) {
-    const auto command = registry::decode_command(one->command);
-    if (reads_nothing || (command && registry::needs_version_5(command->action))) {
-      one->command = ByteVector(1, std::byte{registry::command_version + 1});
-    }
+    one->command = ByteVector(1, std::byte{registry::command_version + 1});
   } else if (auto* const whole = std::get_if<consensus::Restored>(&event)) {
-    const auto state = registry::Registry::restore(whole->snapshot, cluster);
-    if (reads_nothing || (state && state->has_version_5())) whole->snapshot.clear();
+    whole->snapshot.clear();
   }
 }
 
@@ -88,14 +82,10 @@ void LogProcess::settle() {
 }
 
 void LogProcess::advertise() {
-  member::Advertisement now = member::with_agreement(
+  const member::Advertisement now = member::with_agreement(
       member::advertisement_of(replica_, member::members_expected(setup_.replica),
                                setup_.votes_from_memory),
       setup_.agreement, replica_.log(), agreement_);
-  if (setup_.defect == Defect::old_release) {
-    now.applies_version_5 = now.applies_version_6 = now.applies_version_7 = now.cannot_apply =
-        false;
-  }
   if (std::exchange(advertised_, now) != now) around_.command(now);
 }
 
@@ -119,12 +109,9 @@ void LogProcess::give_events() {
       around_.on_ended(*ended);
       continue;
     }
-    spoil_for(setup_.defect, setup_.agreement.cluster, event);
+    if (setup_.defect == Defect::unreadable_log) spoil(event);
     to_agreement(
         [&](auto now, auto& effects) { agreement_.on_log(std::move(event), now, effects); });
-    to_replica([this](auto now, auto& effects) {
-      replica_.require_version(registry().needed_version(), now, effects);
-    });
   }
 }
 
@@ -211,7 +198,7 @@ void LogProcess::on_frame(const std::string& from, consensus::Frame frame) {
 }
 
 void LogProcess::take_frame(const std::string& from, consensus::Frame frame) {
-  if (const auto refusal = front_.refusal_of(from, frame)) return send(from, *refusal);
+  if (const auto refusal = member::refusal_of(frame)) return send(from, *refusal);
   if (member::is_for_agreement(frame)) {
     to_agreement([&](auto now, auto& effects) { agreement_.on_frame(from, frame, now, effects); });
   } else {
@@ -280,7 +267,7 @@ void LogProcess::submit(registry::Action action, Duration timeout,
                         Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
       [this, action = std::move(action)](auto token, auto&&... rest) {
-        submit_to_front(token, action, rest...);
+        front_.submit(token, action, rest...);
       });
 }
 
@@ -292,21 +279,13 @@ void LogProcess::remove(consensus::Removal removal, Duration timeout,
       });
 }
 
-void LogProcess::submit_to_front(consensus::RequestToken token, registry::Action action,
-                                 Instant until, Instant now, consensus::AgreementEffects& effects) {
-  if (setup_.defect == Defect::old_release) {
-    return agreement_.submit(token, std::move(action), until, now, effects);
-  }
-  front_.submit(token, std::move(action), until, now, effects);
-}
-
 void LogProcess::join_as(std::string token_name, registry::Join join, Duration timeout,
                          Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
       [this, name = std::move(token_name), join = std::move(join)](auto token, auto&&... rest) {
         registry::Join whole = join;
         agreement_.set_origin(whole, name, local());
-        submit_to_front(token, std::move(whole), rest...);
+        front_.submit(token, std::move(whole), rest...);
       });
 }
 
@@ -349,9 +328,6 @@ void LogProcess::heartbeat(registry::MemberName member, Duration timeout,
   ask(heartbeats_, timeout, std::move(answer),
       [this, member = std::move(member)](auto token, auto&&... rest) {
         replica_.attend(consensus::topic_of(member.group), local());
-        if (setup_.defect == Defect::old_release) {
-          return agreement_.heartbeat(token, member, rest...);
-        }
         front_.renew(token, member, rest...);
       });
 }

@@ -28,9 +28,6 @@ namespace rollcall::sim::agreement {
 /// Why a member's registry stops while its Raft goes on.
 enum class Defect : std::uint8_t {
   none,
-  /// Like 0.2.0, it stops at version 5 of the commands, tells nobody, and leads if it can. It
-  /// has no StaleGuard. While it is listed, a log that has no such command yet refuses the first.
-  old_release,
   /// It stops at the first command or snapshot, and tells the others.
   unreadable_log
 };
@@ -144,8 +141,6 @@ class LogProcess {
   void ask(Waiting<Value>& waiting, Duration timeout, Answer<Value> answer, Ask asked);
   template <class Value, class Result>
   void answer(Waiting<Value>& waiting, consensus::RequestToken token, const Result& result);
-  void submit_to_front(consensus::RequestToken token, registry::Action action, Instant until,
-                       Instant now, consensus::AgreementEffects& effects);
   void take_frame(const std::string& from, consensus::Frame frame);
   void settle();
   void give_events();

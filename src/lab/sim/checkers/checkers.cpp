@@ -265,13 +265,9 @@ std::string lists_text(const World& world, HostId observer) {
          ") lists ";
 }
 
-/// What the observer has wrong of what one member says of itself; null if nothing. Members of
-/// version 1 know no facts.
+/// What the observer has wrong of what one member says of itself; null if nothing.
 const char* error_in_facts(const gossip::Node& observer, gossip::Slot seen,
                            const gossip::Node& subject) {
-  const bool know_facts =
-      std::min(observer.config().protocol, subject.config().protocol) >= wire::protocol_with_facts;
-  if (!know_facts) return nullptr;
   const gossip::FactTable& truth = subject.members().facts();
   const gossip::Slot self = *subject.members().find(subject.life().id);
   const gossip::FactTable& known = observer.members().facts();

@@ -54,9 +54,6 @@ std::string FactsChecker::other_word_than(HostId owner, HostId observer) const {
 std::string FactsChecker::gap(HostId one, HostId other) const {
   const gossip::Node& first = world_.node(one);
   const gossip::Node& second = world_.node(other);
-  if (std::min(first.config().protocol, second.config().protocol) < wire::protocol_with_facts) {
-    return {};
-  }
   if (first.members().facts().digest() == second.members().facts().digest()) return {};
   if (has_slow_coordinates(first) && knows_all_but_coordinates(first, second)) return {};
   return world_.name(one) + " and " + world_.name(other) + " know different facts";

@@ -22,13 +22,11 @@ registry::Result refusal(registry::Status status, std::uint64_t number = 0) {
   return result;
 }
 
-registry::Action removal_action(const registry::LeaseName& lease, const Removal& removal,
-                                bool by_incarnation) {
+registry::Action removal_action(const registry::LeaseName& lease, const Removal& removal) {
   if (removal.has_lapsed) return registry::lapse_of(lease);
   const registry::Cause cause = removal.cause;
   const bool leaves = cause == registry::Cause::left;
-  // An older member would give the view another cause.
-  if ((leaves && !by_incarnation) || is_mutant(LeaseMutant::releases_by_id)) {
+  if (is_mutant(LeaseMutant::releases_by_id)) {
     return registry::Leave{.group = lease.group, .id = lease.id, .life = {}};
   }
   return leaves ? registry::release_of(lease) : registry::Evict{cause, {lease}};
@@ -174,31 +172,12 @@ void Agreement::State::on_check_failed(const registry::LeaseName& lease,
   const Moment moment = at(effects);
   if (leads()) return evictions_.on_check_failed(lease, moment);
   if (!moment.has_leader() || leadership_.leader == self_) return;
-  if (checks_.is_local(lease)) {
-    // A leader of an earlier release would believe only the member with the highest score.
-    return submit(own_request, registry::Evict{registry::Cause::check_failed, {lease}},
-                  now_ + Timing::forward_timeout, effects);
-  }
   effects.emplace_back(
       SendToMember{.to = leadership_.leader, .frame = CheckFailed{.lease = lease}});
 }
 
-/// After the first such command, an outdated member cannot follow the log anyway.
-bool Agreement::State::allows_version_5() const {
-  return registry_.has_version_5() || picture_.outdated_member(&Peer::applies_version_5).empty();
-}
-
-bool Agreement::State::releases_by_incarnation() const {
-  return registry_.has_version_5() || picture_.outdated_member().empty();
-}
-
 void Agreement::State::submit(RequestToken token, registry::Action action, Instant until,
                               AgreementEffects& effects) {
-  if (registry::needs_version_5(action) && !allows_version_5()) {
-    effects.emplace_back(
-        Answered{.token = token, .result = refusal(registry::Status::needs_upgrade)});
-    return;
-  }
   requests_.submit(token, std::move(action), until, at(effects));
 }
 
@@ -216,7 +195,7 @@ void Agreement::State::submit_removal(RequestToken token, const Removal& removal
   }
   if (name.group != registry::cluster_group) {
     const registry::LeaseName lease{name.group, name.id, member->granted};
-    return submit(token, removal_action(lease, removal, releases_by_incarnation()), until, effects);
+    return submit(token, removal_action(lease, removal), until, effects);
   }
   registry::ChangeCluster change;
   change.removed.push_back({name.id, member->spec.life(), registry::Cause::removed});
@@ -316,7 +295,6 @@ void Agreement::submit_removal(RequestToken token, const Removal& removal, Insta
 }
 void Agreement::report_lapse(const registry::MemberName& holder, Instant now,
                              AgreementEffects& effects) {
-  if (!older_live_member().empty()) return;
   submit(own_request, registry::mark(registry::MarkKind::lapse, holder, state_->wall_time(now)),
          now + std::chrono::minutes(1), now, effects);
 }
@@ -330,10 +308,6 @@ void Agreement::submit_leader(RequestToken token, const std::string& name, Insta
 
 std::string Agreement::why_not_leader(const std::string& name) const {
   return consensus::why_not_leader(name, state_->picture());
-}
-
-bool Agreement::releases_by_incarnation() const {
-  return state_->releases_by_incarnation();
 }
 
 void Agreement::read(RequestToken token, Instant until, Instant now, AgreementEffects& effects) {
@@ -378,33 +352,13 @@ Instant Agreement::requests_wait_since() const {
 Instant Agreement::stopped_at() const {
   return state_->stopped_at();
 }
-std::size_t Agreement::groups_max() const {
-  const bool is_wide = registry().groups().size() > registry::narrow_groups_max ||
-                       state_->picture().allows_version_4();
-  return is_wide ? registry::groups_max : registry::narrow_groups_max;
-}
-
-const Peer* Agreement::member_before_version_5() const {
-  const ClusterPicture& picture = state_->picture();
-  const Peer* const peer = picture.peer(picture.outdated_member(&Peer::applies_version_5));
-  return peer != nullptr && peer->takes_part && !peer->applies_version_5 ? peer : nullptr;
-}
-
-bool Agreement::begins_version_6(const registry::Action& action) const {
-  return state_->may_begin_version_6() && registry::wants_version_6(action);
-}
 
 void Agreement::set_wall_clock(Instant now, WallTime wall_time) {
   state_->set_wall_clock(now, wall_time);
 }
 
-const std::string& Agreement::older_live_member() const {
-  return state_->picture().older_live_member();
-}
-
 void Agreement::set_origin(registry::Join& join, std::string_view token_name, Instant now) const {
-  std::optional<registry::Origin> origin;
-  if (older_live_member().empty()) origin = {state_->wall_time(now), state_->self(), token_name};
+  const registry::Origin origin{state_->wall_time(now), state_->self(), token_name};
   const registry::Group* const group = registry().find(join.group);
   const bool repeats = group != nullptr && !only_creates(join);
   registry::set_origin(join, origin, repeats ? group->find(join.member.id) : nullptr);

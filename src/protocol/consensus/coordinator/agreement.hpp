@@ -177,7 +177,6 @@ class Agreement {
 
   /// Each answered exactly once, at the latest when `until` has come. What no rule allows
   /// (registry/rules.hpp, to be asked before) is answered Status::malformed.
-  /// A command that an outdated member could not apply is answered Status::needs_upgrade.
   /// read() before the first one, so that this member knows the cluster's view.
   void submit(RequestToken token, registry::Action action, Instant until, Instant now,
               AgreementEffects& effects);
@@ -186,15 +185,12 @@ class Agreement {
   void submit_removal(RequestToken token, const Removal& removal, Instant until, Instant now,
                       AgreementEffects& effects);
   /// Has every member count a holder that had to stop, although its lease has not ended. It is not
-  /// answered, and does nothing beside an older member.
+  /// answered.
   void report_lapse(const registry::MemberName& holder, Instant now, AgreementEffects& effects);
   /// Makes a member of the view the cluster's leader. Checked: why_not_leader() is empty.
   void submit_leader(RequestToken token, const std::string& name, Instant until, Instant now,
                      AgreementEffects& effects);
   [[nodiscard]] std::string why_not_leader(const std::string& name) const;
-  /// Whether the log checks the incarnation of a client that leaves. Beside older members it
-  /// cannot.
-  [[nodiscard]] bool releases_by_incarnation() const;
   void read(RequestToken token, Instant until, Instant now, AgreementEffects& effects);
   /// Fetches the changes of a group after a view into recalled(), as far as the voters have them.
   /// It fails if no voter answers. Only for a member that has caught up.
@@ -210,17 +206,7 @@ class Agreement {
   /// The history before the registry's own, for Registry::deltas_since().
   [[nodiscard]] std::span<const registry::History> recalled() const;
   [[nodiscard]] const Leadership& leadership() const;
-  /// The limit that holds for the versions of the present members.
-  [[nodiscard]] std::size_t groups_max() const;
-  /// A known member that cannot apply version 5 of the commands, until the next input; or null.
-  [[nodiscard]] const Peer* member_before_version_5() const;
-  /// Whether submit() would now give this action version 6, which shuts older members out. While
-  /// one is known, the action keeps its earlier version. read() before, to know them all.
-  [[nodiscard]] bool begins_version_6(const registry::Action& action) const;
-  /// As in ClusterPicture.
-  [[nodiscard]] const std::string& older_live_member() const;
-  /// Adds the origin to a join that this member takes now (registry/origin.hpp). It is left out
-  /// beside an older member, which would show it to programs as a key of the meta.
+  /// Adds the origin to a join that this member takes now (registry/origin.hpp).
   void set_origin(registry::Join& join, std::string_view token_name, Instant now) const;
   /// See MarkKeeper.
   [[nodiscard]] std::optional<WallTime> held_since(const registry::Group& group,

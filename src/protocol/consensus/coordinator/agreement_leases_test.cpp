@@ -460,53 +460,19 @@ TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
   EXPECT_EQ(world.registry("m03"_host).find("jobs")->cause(), registry::Cause::check_failed);
 }
 
-TEST(AgreementVersionsTest, RefusesVersion5WhileAMemberCannotApplyIt) {
+TEST(AgreementVersionsTest, BeginsVersion6WithTheFirstWorker) {
   AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
   const std::string agent = AgreementWorld::name(1);
-  for (auto& entry : world.peers) entry.second.applies_version_5 = true;
-  world.peers.at(AgreementWorld::name(2)).applies_version_5 = false;
-  world.tell_peers();
   world.lead(AgreementWorld::name(0));
   world.run(1s);
+  EXPECT_FALSE(world.registry(agent).has_version_6());
 
-  const RequestToken refused = world.join(agent, "orders/42", client("a"));
-  const RequestToken plain = world.join(agent, "orders", client("a"));
+  const RequestToken token =
+      world.join(agent, "clicks", client("a", 1min), 5s, {.shards = 64, .hand_over_time = 30s});
   world.run(1s);
-  EXPECT_EQ(world.answer(refused), "needs-upgrade");
-  EXPECT_EQ(world.answer(plain), "done");
-  EXPECT_EQ(world.hosts.at(agent).agreement->member_before_version_5()->name,
-            AgreementWorld::name(2));
 
-  world.peers.at(AgreementWorld::name(2)).applies_version_5 = true;
-  world.tell_peers();
-  const RequestToken later = world.join(agent, "orders/42", client("a"));
-  world.run(1s);
-  EXPECT_EQ(world.answer(later), "done");
-}
-
-TEST(AgreementVersionsTest, BeginsVersion6WithAWorkerOnceAllMembersCanApplyIt) {
-  AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
-  const std::string agent = AgreementWorld::name(1);
-  const auto version_after = [&](const registry::MemberSpec& spec, const registry::Terms& terms) {
-    const std::string group = terms.is_plain() ? "jobs" : "clicks";
-    const RequestToken token = world.join(agent, group, spec, 5s, terms);
-    world.run(1s);
-    EXPECT_EQ(world.answer(token), "done");
-    return world.registry(agent).needed_version();
-  };
-  const registry::Terms shards{.shards = 64, .hand_over_time = 30s};
-  for (auto& [name, peer] : world.peers) peer.applies_version_5 = peer.applies_version_6 = true;
-  world.peers.at(AgreementWorld::name(2)).applies_version_6 = false;
-  world.tell_peers();
-  world.lead(AgreementWorld::name(0));
-  world.run(1s);
-  EXPECT_EQ(version_after(client("a", 1min), shards), 5);
-
-  world.peers.at(AgreementWorld::name(2)).applies_version_6 = true;
-  world.tell_peers();
-
-  EXPECT_EQ(version_after(registry::candidate("a", "first"), {}), 5);
-  EXPECT_EQ(version_after(client("b", 1min), shards), 6);
+  EXPECT_EQ(world.answer(token), "done");
+  EXPECT_TRUE(world.registry(agent).has_version_6());
 }
 
 TEST(AgreementClaimsTest, OfClaimsAtTheSameMomentOnlyOneHasAnEffect) {
@@ -534,7 +500,6 @@ TEST(AgreementClaimsTest, OfClaimsAtTheSameMomentOnlyOneHasAnEffect) {
   }
 
   EXPECT_EQ(registry.find("jobs")->number(), 6U) << "three joins and three leaves";
-  EXPECT_EQ(registry.needed_version(), 1);
 }
 
 }  // namespace

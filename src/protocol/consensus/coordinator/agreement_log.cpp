@@ -52,13 +52,6 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
                                  std::move(applied->losses)});
   }
   if (is_view) tell_first_view(moment);
-  if (applied->result.status == registry::Status::too_many_groups && picture_.allows_version_4()) {
-    auto join = registry::decode_command(committed.command);
-    if (join && !join->is_wide && !join->begins_version_6 &&
-        !registry::needs_version_5(join->action)) {
-      return requests_.widen(std::move(*join), moment);
-    }
-  }
   if (request) requests_.on_committed(*request, std::move(applied->result), moment);
 }
 

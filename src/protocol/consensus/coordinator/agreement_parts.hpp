@@ -20,10 +20,6 @@ struct Moment {
   /// This member leads, and is able to: it has applied all that it was given.
   bool is_leading = false;
   AgreementEffects& effects;
-  /// The leader's version reads Renew::incarnation.
-  bool leader_reads_incarnations = false;
-  /// All members can apply version 6 of the commands, and the registry has not had one yet.
-  bool may_begin_version_6 = false;
 
   [[nodiscard]] bool has_leader() const { return !leadership.leader.empty(); }
 };

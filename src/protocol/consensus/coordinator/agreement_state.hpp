@@ -76,25 +76,17 @@ class Agreement::State {
   [[nodiscard]] const HistoryArchive& archive() const { return archive_; }
   [[nodiscard]] const ShardKeeper& shards() const { return shards_; }
   [[nodiscard]] const MarkKeeper& marks() const { return marks_; }
-  [[nodiscard]] bool allows_version_5() const;
-  [[nodiscard]] bool may_begin_version_6() const {
-    return !registry_.has_version_6() && picture_.allows_version_6();
-  }
-  [[nodiscard]] bool releases_by_incarnation() const;
   void check_invariants() const;
 
  private:
   [[nodiscard]] bool has_stopped() const { return stopped_at_ != never; }
   [[nodiscard]] bool leads() const { return leadership_.is_leading && !has_stopped(); }
   Moment at(AgreementEffects& effects) const {
-    const Peer* const leader = picture_.peer(leadership_.leader);
     return {.now = now_,
             .registry = registry_,
             .leadership = leadership_,
             .is_leading = leads(),
-            .effects = effects,
-            .leader_reads_incarnations = leader != nullptr && leader->applies_version_3,
-            .may_begin_version_6 = may_begin_version_6()};
+            .effects = effects};
   }
   void stop(std::string why, AgreementEffects& effects);
   void begin_anew(const Moment& moment);

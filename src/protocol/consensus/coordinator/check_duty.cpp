@@ -145,11 +145,6 @@ bool CheckDuty::accept_failure(const registry::LeaseName& lease, Instant now) {
   return true;
 }
 
-bool CheckDuty::is_local(const registry::LeaseName& lease) const {
-  const auto at = clients_.find({lease.group, lease.id});
-  return at != clients_.end() && at->second.local.has_value();
-}
-
 void CheckDuty::check_invariants(const registry::Registry& registry) const {
   for (const auto& [key, client] : clients_) {
     const registry::Group* const group = registry.find(key.first);

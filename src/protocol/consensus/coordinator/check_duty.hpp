@@ -38,8 +38,6 @@ class CheckDuty {
   /// first waits for that host's agent, and none is acted on while its last eviction may be under
   /// way.
   [[nodiscard]] bool accept_failure(const registry::LeaseName& lease, Instant now);
-  /// Whether that client has a LocalCheck.
-  [[nodiscard]] bool is_local(const registry::LeaseName& lease) const;
   [[nodiscard]] std::size_t size() const { return clients_.size(); }
   void check_invariants(const registry::Registry& registry) const;
 

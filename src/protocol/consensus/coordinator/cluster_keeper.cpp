@@ -162,7 +162,7 @@ void ClusterKeeper::act(const ClusterPicture& picture, const Moment& moment) {
   registry::ChangeCluster change = next_change(picture, moment);
   change.leader = leader_after(change, moment.registry.cluster(), picture);
   if (!change.removed.empty() || !change.joined.empty() || !change.leader.empty()) {
-    return propose(std::move(change), picture, moment);
+    return propose(std::move(change), moment);
   }
   act_at_ = cut_.next_deadline();
   if (joining_since_ != never) {
@@ -194,17 +194,12 @@ registry::ChangeCluster ClusterKeeper::next_change(const ClusterPicture& picture
   return change;
 }
 
-void ClusterKeeper::propose(registry::ChangeCluster change, const ClusterPicture& picture,
-                            const Moment& moment) {
-  std::size_t bytes = 0;
-  for (const registry::MemberSpec& spec : change.joined) bytes += content_bytes(spec);
-  const bool is_wide =
-      !moment.registry.has_room(change.joined.size(), bytes) && picture.allows_version_4();
+void ClusterKeeper::propose(registry::ChangeCluster change, const Moment& moment) {
   UnderWay next;
   next.token = proposal_token(++last_attempt_, ProposalOwner::cluster);
   next.joined = change.joined;
   next.again = moment.now + silence_;
-  next.command = registry::encode({.request = {}, .action = std::move(change), .is_wide = is_wide});
+  next.command = registry::encode({.request = {}, .action = std::move(change)});
   moment.effects.emplace_back(
       ProposeToLog{.token = next.token, .command = next.command, .term = moment.leadership.term});
   under_way_ = std::move(next);

@@ -71,7 +71,7 @@ class ClusterKeeper {
   void note_joining(const ClusterPicture& picture, const Moment& moment);
   [[nodiscard]] registry::ChangeCluster next_change(const ClusterPicture& picture,
                                                     const Moment& moment);
-  void propose(registry::ChangeCluster change, const ClusterPicture& picture, const Moment& moment);
+  void propose(registry::ChangeCluster change, const Moment& moment);
   void hear(const ClusterPicture& picture, Instant now);
   void give_up(Instant again);
 

@@ -39,10 +39,6 @@ bool is_viewed_alike(const Peer& one, const Peer& other) {
 
 void ClusterPicture::set_peers(const Peers& peers, Instant now) {
   peers_ = peers;
-  older_live_member_.clear();
-  for (const Peer& one : peers_) {
-    if (one.takes_part && one.is_live() && !one.applies_version_6) older_live_member_ = one.name;
-  }
   own_life_.reset();
   if (const Peer* const self = peer(self_); self != nullptr && self->is_live()) {
     own_life_ = self->life;
@@ -92,8 +88,6 @@ void ClusterPicture::compare(Instant now) {
   }
   for (; known != end; ++known) join_or_say_why_not(**known);
   if (joining_.empty()) joining_.shrink_to_fit();
-  allows_version_4_ = outdated_member(&Peer::applies_version_4).empty();
-  allows_version_6_ = outdated_member(&Peer::applies_version_6).empty();
   alive_hashes_.clear();
   for (const std::string_view name : alive_) alive_hashes_.push_back(hash_bytes(name));
 }
@@ -155,16 +149,6 @@ void ClusterPicture::on_absent(const Peer& member, Instant now) {
 
 const Peer* ClusterPicture::peer(std::string_view name) const {
   return peers_.find(name);
-}
-
-std::string_view ClusterPicture::outdated_member(bool Peer::* applies) const {
-  for (const Peer& one : peers_) {
-    if (one.takes_part && !(one.*applies) && !one.is_gone()) return one.name;
-  }
-  for (const auto& [name, since] : absent_since_) {
-    if (!std::ranges::binary_search(failed_, name, {}, &Named::name)) return name;
-  }
-  return {};
 }
 
 void ClusterPicture::check_invariants() const {

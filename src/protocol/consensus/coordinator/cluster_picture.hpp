@@ -51,16 +51,6 @@ class ClusterPicture {
 
   /// Null if the failure detector does not know it.
   [[nodiscard]] const Peer* peer(std::string_view name) const;
-  /// A member that may be unable to apply a version of the commands; empty if all can. One that is
-  /// stopped counts, because it may come back as it was.
-  [[nodiscard]] std::string_view outdated_member(
-      bool Peer::* applies = &Peer::applies_version_3) const;
-
-  /// Whether no member is outdated for that version.
-  [[nodiscard]] bool allows_version_4() const { return allows_version_4_; }
-  [[nodiscard]] bool allows_version_6() const { return allows_version_6_; }
-  /// A running member of a release before 0.4; empty if none is known.
-  [[nodiscard]] const std::string& older_live_member() const { return older_live_member_; }
   /// Of this member itself; null: not told yet, or it is leaving.
   [[nodiscard]] const Life* own_life() const { return own_life_ ? &*own_life_ : nullptr; }
   /// Sentences that name the members whose details keep them out of the view; empty if there are
@@ -91,9 +81,6 @@ class ClusterPicture {
   std::vector<registry::MemberSpec> joining_;
   std::optional<Life> own_life_;
   std::string trouble_;
-  std::string older_live_member_;
-  bool allows_version_4_ = false;
-  bool allows_version_6_ = false;
 };
 
 }  // namespace rollcall::consensus

@@ -87,8 +87,10 @@ void Heartbeats::try_one(Number number, Open& open, registry::LeaseKeeper& keepe
   if (!moment.has_leader() || moment.leadership.leader == self_) return;
   open.was_sent = true;
   retries_.set(number, moment.now + silence_);
-  Renew renew{.token = number, .group = open.holder.group, .id = open.holder.id};
-  if (moment.leader_reads_incarnations) renew.incarnation = open.holder.incarnation;
+  Renew renew{.token = number,
+              .group = open.holder.group,
+              .id = open.holder.id,
+              .incarnation = open.holder.incarnation};
   moment.effects.emplace_back(
       SendToMember{.to = moment.leadership.leader, .frame = std::move(renew)});
 }

@@ -3,6 +3,7 @@
 #include "protocol/consensus/coordinator/history_archive.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "protocol/consensus/raft/config.hpp"
@@ -29,30 +30,25 @@ bool HistoryArchive::on_status(const LogStatus& status) {
 }
 
 void HistoryArchive::on_picture(const ClusterPicture& picture, const Moment& moment) {
-  sources_.voters.clear();
-  has_archives_ = false;
-  for (const std::string& name : voters_) {
+  const auto can_serve = [&picture](const std::string& name) {
     const Peer* const peer = picture.peer(name);
-    if (peer != nullptr && !peer->applies_version_4) continue;
-    has_archives_ = true;
-    if (peer != nullptr && peer->is_live()) sources_.voters.push_back(name);
-  }
+    return peer != nullptr && peer->takes_part && peer->is_live();
+  };
+  sources_.voters.clear();
+  std::ranges::copy_if(voters_, std::back_inserter(sources_.voters), can_serve);
   // Its own disk comes first. Then each member has its own order, which spreads the load.
   std::ranges::sort(sources_.voters, {}, [this](const std::string& name) {
     return name == sources_.self ? 0 : hash_bytes(name, hash_bytes(sources_.self));
   });
   for (const std::string& name : former_voters_) {
-    const Peer* const peer = picture.peer(name);
-    const bool can_serve = peer != nullptr && peer->applies_version_4 && peer->is_live();
-    if (can_serve && std::ranges::count(voters_, name) == 0) sources_.voters.push_back(name);
+    if (can_serve(name) && !std::ranges::contains(voters_, name)) sources_.voters.push_back(name);
   }
-  may_shorten_ = has_archives_ && picture.allows_version_4();
   const bool stores = is_learner_ || std::ranges::count(voters_, sources_.self) > 0;
   if (std::exchange(stores_, stores) != stores) restart_backfill(moment);
 }
 
 void HistoryArchive::shorten(registry::History& history, const Moment& moment) {
-  if (!may_shorten_) return;
+  if (voters_.empty()) return;
   while (auto page = history.take_oldest(page_bytes_)) {
     recall_.on_archived(*page);
     if (stores_ && fits_a_frame(*page)) moment.effects.emplace_back(StoreHistory{std::move(*page)});
@@ -68,7 +64,7 @@ void HistoryArchive::on_reset(const Moment& moment) {
 void HistoryArchive::recall(RequestToken token, registry::HistorySearch search, Instant until,
                             const Moment& moment) {
   const bool is_hopeless = search.wanted - search.after > registry::history_views_max;
-  if (is_hopeless || search.group == registry::cluster_group || !has_archives_ ||
+  if (is_hopeless || search.group == registry::cluster_group || voters_.empty() ||
       !may_have_older(moment)) {
     moment.effects.emplace_back(ReadAnswered{.token = token});
     return;

@@ -15,8 +15,7 @@ namespace rollcall::consensus {
 /// Keeps the registry's history short. Voters store its older pages on their disks and serve them;
 /// other members drop them. A new voter copies the pages that it lacks from the others.
 ///
-/// Nothing is moved out of the registry without voters, as with etcd, or while a member of an
-/// earlier release expects the whole history in snapshots.
+/// Nothing is moved out of the registry without voters, as with etcd.
 class HistoryArchive {
  public:
   explicit HistoryArchive(const AgreementConfig& config)
@@ -55,8 +54,6 @@ class HistoryArchive {
   std::vector<std::string> former_voters_;  // their heirs may still need their pages
   bool is_learner_ = false;
   bool stores_ = false;  // as a voter or a learner
-  bool may_shorten_ = false;
-  bool has_archives_ = false;  // some voter may have pages, even if it is down
   HistoryRecall recall_;
   std::optional<HistoryWalk> backfill_;
   Instant backfill_again_ = never;

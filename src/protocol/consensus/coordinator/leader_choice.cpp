@@ -30,7 +30,7 @@ std::string leader_after(const registry::ChangeCluster& change, const registry::
                          const ClusterPicture& picture) {
   const auto order = order_after(change, cluster);
   const Peer* const first = order.empty() ? nullptr : picture.peer(order.front().first);
-  if (first == nullptr || !first->avoids_leading || !picture.outdated_member().empty()) return {};
+  if (first == nullptr || !first->avoids_leading) return {};
   for (const auto& [name, life] : order) {
     const Peer* const peer = picture.peer(name);
     if (peer != nullptr && peer->is_live() && peer->life == life && !peer->avoids_leading) {
@@ -44,10 +44,7 @@ std::string why_not_leader(const std::string& name, const ClusterPicture& pictur
   const Peer* const peer = picture.peer(name);
   if (peer == nullptr || peer->state != Peer::State::alive) return name + " is not alive";
   if (peer->avoids_leading) return name + " has 'vote: never', so it does not lead";
-  const std::string outdated(picture.outdated_member());
-  if (outdated.empty()) return {};
-  return "the version of " + outdated +
-         " is unknown, or too old to follow a change of the leader; start or upgrade it first";
+  return {};
 }
 
 }  // namespace rollcall::consensus

@@ -19,7 +19,6 @@ class LeaderChoiceTest : public testing::Test {
       registry::MemberSpec spec;
       spec.id = peer.name = sample::host_name(i);
       spec.life = peer.life = {1, {7, i}};
-      peer.applies_version_3 = true;
       peer.avoids_leading = i == 0;
       cluster_.add(registry::Record(spec), 1, draft);
     }
@@ -44,25 +43,12 @@ TEST_F(LeaderChoiceTest, TakesTheFirstLiveMemberThatIsWilling) {
   EXPECT_EQ(chosen(), "");
 }
 
-TEST_F(LeaderChoiceTest, NamesNobodyWhileAnOlderVersionMayHaveToApplyIt) {
-  peers_[2].applies_version_3 = false;
-  EXPECT_EQ(chosen(), "");
-  peers_[2].state = Peer::State::left;
-  EXPECT_EQ(chosen(), "") << "it is only stopped";
-  peers_[2].gives_up_vote = true;
-  EXPECT_EQ(chosen(), peers_[1].name);
-  peers_.pop_back();
-  EXPECT_EQ(chosen(), "") << "it is in the view, and its version is not known";
-}
-
 TEST_F(LeaderChoiceTest, TellsAnOperatorWhatStandsInTheWay) {
   using testing::HasSubstr;
   EXPECT_EQ(why_not_leader(peers_[1].name, picture()), "");
   EXPECT_THAT(why_not_leader(peers_[0].name, picture()), HasSubstr("vote: never"));
   peers_[2].state = Peer::State::suspect;
   EXPECT_THAT(why_not_leader(peers_[2].name, picture()), HasSubstr("not alive"));
-  peers_[2].applies_version_3 = false;
-  EXPECT_THAT(why_not_leader(peers_[1].name, picture()), HasSubstr("version of " + peers_[2].name));
 }
 
 TEST_F(LeaderChoiceTest, AnUnknownMemberIsNotFailedWhileBatchesMayBringIt) {

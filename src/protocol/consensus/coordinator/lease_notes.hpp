@@ -13,8 +13,8 @@ namespace rollcall::consensus {
 /// Passes what is left of silent leases from one leader to the next, so that elections cannot keep
 /// a lease alive. Notes are log entries that the registries of all versions skip.
 ///
-/// A note counts only for the very next leader, because one of an earlier version renews leases
-/// without withdrawing their notes. To lose a note is safe: its leases get their full time.
+/// A note counts only for the very next leader, because one that starts from a snapshot renews
+/// leases without withdrawing their notes. To lose a note is safe: its leases get their full time.
 ///
 /// Order:   one note is proposed at a time, so a repeated one never follows its withdrawal.
 /// Source:  PROTOCOL.md, "Lease notes".

@@ -15,11 +15,6 @@ using registry::MarkKind;
 class MarksTest : public testing::Test {
  protected:
   MarksTest() {
-    for (auto& [name, peer] : world_.peers) {
-      peer.applies_version_3 = peer.applies_version_4 = true;
-      peer.applies_version_5 = peer.applies_version_6 = true;
-    }
-    world_.tell_peers();
     world_.lead("m00"_host);
     world_.run(1s);
   }
@@ -138,19 +133,6 @@ TEST_F(MarksTest, LetADrainedLeaseRunOutAndNotEndEarly) {
 
   EXPECT_FALSE(world_.holds("m01"_host, "jobs", "a"_id));
   EXPECT_EQ(marks(MarkKind::drain), 0U);
-}
-
-TEST_F(MarksTest, AreNotMadeBesideAnOlderMember) {
-  world_.peers.at("m01"_host).applies_version_6 = false;
-  world_.tell_peers();
-
-  for (const std::string& id : {"a"_id, "b"_id}) join(id);
-  leave("a"_id);
-  world_.run(5s);
-
-  EXPECT_EQ(world_.registry("m01"_host).find("jobs")->leader()->spec.decode(), client("b"_id, 1h));
-  EXPECT_EQ(marks(MarkKind::turn), 0U);
-  EXPECT_EQ(held("m00"_host, "b"_id), -1);
 }
 
 }  // namespace

@@ -89,17 +89,6 @@ void Requests::submit(RequestToken token, Action action, Instant until, const Mo
   enqueue({.token = token, .action = std::move(action), .until = until}, moment);
 }
 
-void Requests::widen(registry::Command join, const Moment& moment) {
-  const auto at = open_.find({join.request.client, join.request.sequence});
-  if (at == open_.end()) return;
-  const Open open = take(at);
-  if (open.claim) join.action = open.claim->join();  // the command may be another's with that id
-  enqueue(
-      {.token = open.token, .action = std::move(join.action), .until = open.until, .is_wide = true},
-      moment);
-  pump(moment);
-}
-
 void Requests::enqueue(Waiting waiting, const Moment& moment) {
   if (waiting_.empty() && has_room(moment.registry)) return begin(std::move(waiting), moment);
   const bool goes_first = is_release(waiting.action);
@@ -160,9 +149,6 @@ void Requests::begin(Waiting waiting, const Moment& moment) {
   }
   const auto removal = removal_of(waiting.action);
   command.action = std::move(waiting.action);
-  command.is_wide = waiting.is_wide;
-  command.begins_version_6 =
-      moment.may_begin_version_6 && registry::wants_version_6(command.action);
   registry::encode(command, encoded_);
   if (!registry::is_small_enough(encoded_)) {
     return answer(waiting.token, std::unexpected(RequestFailure::too_large), moment);

@@ -43,9 +43,6 @@ class Requests {
   void submit(RequestToken token, Action action, Instant until, const Moment& moment);
   /// A request was seen committed, and this is the registry's answer.
   void on_committed(const registry::RequestId& id, registry::Result result, const Moment& moment);
-  /// Instead of on_committed(): a join has met the narrow limit of groups, and is tried as a wide
-  /// one.
-  void widen(registry::Command join, const Moment& moment);
   void on_refused(const ProposalRefused& refused, const Moment& moment);
   /// The log has a new leader, or the registry was replaced.
   void propose_all(const Moment& moment);
@@ -73,7 +70,6 @@ class Requests {
     RequestToken token{};
     Action action;
     Instant until{};
-    bool is_wide = false;
   };
 
   void enqueue(Waiting waiting, const Moment& moment);

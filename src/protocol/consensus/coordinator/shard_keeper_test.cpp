@@ -12,10 +12,6 @@ namespace {
 class ShardKeeperTest : public testing::Test {
  protected:
   ShardKeeperTest() {
-    for (auto& [name, peer] : world_.peers) {
-      peer.applies_version_3 = peer.applies_version_4 = peer.applies_version_5 = true;
-    }
-    world_.tell_peers();
     world_.lead("m00"_host);
     world_.run(1s);
   }

@@ -206,8 +206,8 @@ Term Raft::term() const {
 VoterId Raft::leader() const {
   return state_->leader;
 }
-bool Raft::wants_to_depose() const {
-  return state_->wants_to_depose();
+bool Raft::follows_unfit_leader() const {
+  return state_->follows_unfit_leader();
 }
 Index Raft::commit() const {
   return state_->commit;

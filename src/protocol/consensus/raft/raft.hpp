@@ -136,8 +136,8 @@ class Raft {
   /// followed again. For other replicas this has no effect.
   void on_failed(VoterId replica, Instant now, Effects& effects);
   /// Names the replicas whose state machines have stopped, which may include this one. They store
-  /// and vote as usual, but are elected only as a last resort, and are then deposed as soon as they
-  /// have passed their log on. Safety does not depend on the list being right.
+  /// and vote as usual, but are elected only as a last resort, and should then hand over as soon as
+  /// they have passed their log on. Safety does not depend on the list being right.
   void set_unfit(std::vector<VoterId> replicas, Instant now, Effects& effects);
   /// Names the replicas that the failure detector knows to be down. A leader whose disk hangs does
   /// not count on them to elect a successor. Safety does not depend on the list being right.
@@ -187,7 +187,7 @@ class Raft {
   [[nodiscard]] Term term() const;
   [[nodiscard]] VoterId leader() const;
   /// Whether the leader is unfit, and this voter can take its place.
-  [[nodiscard]] bool wants_to_depose() const;
+  [[nodiscard]] bool follows_unfit_leader() const;
   [[nodiscard]] Index commit() const;
   /// The highest index that any leader has called committed; this log may not reach it yet.
   [[nodiscard]] Index known_commit() const;

@@ -82,24 +82,9 @@ bool Raft::State::may_lead(VoterId id) const {
   return !is_unfit(id) || now_ - last_led_ >= 4 * config.election_timeout;
 }
 
-bool Raft::State::wants_to_depose() const {
+bool Raft::State::follows_unfit_leader() const {
   return is_unfit(leader) && !is_unfit(config.self) && membership().is_voter(config.self) &&
          can_campaign();
-}
-
-/// Leaders of earlier releases do not hand over, but they yield to a campaign whose cause is a
-/// transfer. It begins when this voter has all that the leader was elected with. Voters take turns
-/// by their ids, so that the votes are not split.
-void Raft::State::settle_deposing() {
-  if (leader != VoterId::nobody) last_led_ = now_;
-  if (!wants_to_depose() || log.term_at(applied) != hard.term) {
-    depose_at_ = never;
-    return;
-  }
-  const auto before = std::ranges::count_if(membership().voters, [this](VoterId voter) {
-    return voter < config.self && !is_unfit(voter);
-  });
-  depose_at_ = std::min(depose_at_, now_ + (before + 1) * config.heartbeat_interval);
 }
 
 bool Raft::State::trusts_leader() const {

@@ -80,7 +80,6 @@ void Raft::State::on_deadline() {
     if (now_ >= heartbeat_at_) heartbeat();
     return;
   }
-  if (now_ >= depose_at_) return campaign(VoteKind::vote, CampaignCause::transfer);
   if (now_ < election_at_) return;
   // Its vote is on the way to a slow disk. Another term would need another write.
   const bool awaits_disk = role == Role::candidate
@@ -98,8 +97,7 @@ void Raft::State::on_deadline() {
 }
 
 Instant Raft::State::next_deadline() const {
-  Instant at =
-      std::min({retry_at_, depose_at_, role == Role::leader ? heartbeat_at_ : election_at_});
+  Instant at = std::min(retry_at_, role == Role::leader ? heartbeat_at_ : election_at_);
   if (role == Role::leader && transfer_) at = std::min(at, transfer_->until);
   return at;
 }
@@ -115,7 +113,7 @@ void Raft::State::settle() {
   settle_replies();
   settle_snapshot();
   settle_store();
-  settle_deposing();
+  if (leader != VoterId::nobody) last_led_ = now_;
   announce();
   effects_ = nullptr;
   check_invariants();

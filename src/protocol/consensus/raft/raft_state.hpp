@@ -70,7 +70,7 @@ class Raft::State {
     return memberships_.front().membership;
   }
   [[nodiscard]] bool is_new() const;
-  [[nodiscard]] bool wants_to_depose() const;
+  [[nodiscard]] bool follows_unfit_leader() const;
   [[nodiscard]] Instant vouched_at() const;
   [[nodiscard]] std::optional<Instant> storing_since() const {
     return store_ ? std::optional(store_->since) : std::nullopt;
@@ -140,7 +140,6 @@ class Raft::State {
   void settle_election();
   [[nodiscard]] bool is_unfit(VoterId id) const;
   [[nodiscard]] bool may_lead(VoterId id) const;
-  void settle_deposing();
 
   // raft_follower.cpp
   void on(VoterId from, Append& append);
@@ -223,8 +222,7 @@ class Raft::State {
   Index keep_from_stored_{};  // the disk was told
 
   Instant election_at_ = never;
-  Instant depose_at_ = never;  // when this voter campaigns against an unfit leader
-  Instant last_led_ = now_;    // when a leader was last known, or else the start
+  Instant last_led_ = now_;  // when a leader was last known, or else the start
   Instant leader_heard_{};
   Instant leader_vouched_{};
   std::uint64_t open_terms_ = 0;  // begun since the latest term that committed an entry

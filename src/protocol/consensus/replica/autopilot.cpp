@@ -28,9 +28,6 @@ void Autopilot::inform_keeper() {
 
 void Autopilot::on_peers() {
   inform_keeper();
-  has_old_peers_ = std::ranges::any_of(context_.peers, [](const Peer& one) {
-    return one.takes_part && !one.applies_version_3 && one.is_live();
-  });
   if (log_.leads()) wake();
   const Peer* const self = context_.peer(context_.config.self);
   if (self == nullptr) return;
@@ -58,7 +55,8 @@ VotersNow Autopilot::voters_now(const std::vector<raft::PeerStatus>& progress) c
   const bool departs =
       departure_ && (!has_passed_lead_ || succession() == VoterKeeper::Succession::needed);
   const Peer* const self = context_.peer(context_.config.self);
-  const bool is_unfit = self != nullptr && self->cannot_apply;
+  const bool is_unfit =
+      self != nullptr && self->cannot_apply && !is_mutant(LivenessMutant::unfit_member_leads);
   return {.membership = log_.raft()->membership(),
           .progress = progress,
           .self = context_.config.raft.self,

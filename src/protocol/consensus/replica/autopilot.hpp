@@ -34,9 +34,6 @@ class Autopilot {
   [[nodiscard]] bool is_stopping() const {
     return departure_ == Departure::stop && log_.is_member();
   }
-  [[nodiscard]] bool gossips_all_clear() const {
-    return has_old_peers_ && log_.leads() && log_.has_all_clear();
-  }
   /// On the leader: what the voters lack.
   [[nodiscard]] const Reason& shortfall() const { return shortfall_; }
   [[nodiscard]] std::vector<Absentee> stuck_learners() const {
@@ -57,7 +54,6 @@ class Autopilot {
   const LeaderTracker& leader_;
   VoterKeeper keeper_;
   bool was_member_ = false;
-  bool has_old_peers_ = false;          // they read the all-clear only from the leader's record
   Instant plan_at_ = never;             // never unless this member leads
   Instant listens_since_{};             // it has led without a pause since then
   Reason shortfall_;                    // as of the latest plan

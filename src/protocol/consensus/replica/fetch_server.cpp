@@ -48,7 +48,7 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
   const Duration longest = std::min(asked, Timing::fetch_patience);
   const std::int64_t phase = std::ssize(held_) / fetch_group % fetch_group;
   Instant due = context_.now + longest - longest * phase / fetch_group;
-  if (context_.now < stragglers_due_ && context_.reads_all_clear(from)) {
+  if (context_.now < stragglers_due_) {
     due = std::min(due, stragglers_due_);
   }
   const Duration stands =
@@ -81,8 +81,7 @@ void FetchServer::release(const std::string& follower) {
 }
 
 void FetchServer::answer(const std::string& to, FetchReply reply) {
-  reply.is_all_clear =
-      log_.participates() && leader_.has_all_clear(context_.now) && context_.reads_all_clear(to);
+  reply.is_all_clear = log_.participates() && leader_.has_all_clear(context_.now);
   const auto* piece = std::get_if<FetchedPiece>(&reply.what);
   if (piece == nullptr) return context_.send(to, std::move(reply));
   const raft::Position snapshot = piece->snapshot;
@@ -162,9 +161,7 @@ void FetchServer::pass_on_all_clear() {
   if (is_clear && std::ssize(held_) > fetch_group) return;
   stragglers_due_ = context_.now + Timing::refetch_time;
   if (has_leader_changed_) return;  // all are answered anyway
-  for (const auto& [due, follower] : std::set(due_)) {
-    if (context_.reads_all_clear(follower)) release(follower);
-  }
+  for (const auto& [due, follower] : std::set(due_)) release(follower);
 }
 
 void FetchServer::look_at_new_entries() {

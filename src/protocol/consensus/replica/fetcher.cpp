@@ -253,20 +253,17 @@ void Fetcher::await_reply() {
 }
 
 /// A linearizable read waits for the writes to all groups.
-bool Fetcher::may_pace(const Peer& source) const {
-  const bool is_understood =
-      pace_.is_attended(context_.now) ? source.applies_version_6 : source.applies_version_4;
-  return is_understood && !log_.is_member() && reads_.waiting_since() == never &&
-         pace_.wants_batches(context_.now);
+bool Fetcher::may_pace() const {
+  return !log_.is_member() && reads_.waiting_since() == never && pace_.wants_batches(context_.now);
 }
 
 void Fetcher::send_fetch() {
   const Peer* const source = context_.peer(source_);
   const bool must_not_wait = std::exchange(needs_prompt_reply_, false) || pace_.is_catching_up();
   const bool may_rest = is_level_ && !must_not_wait && source != nullptr;
-  const bool is_paced = may_rest && may_pace(*source);
+  const bool is_paced = may_rest && may_pace();
   auto topics = is_paced ? pace_.on_paced_fetch(context_.now) : std::vector<Topic>();
-  const bool stands = may_rest && !is_paced && source->applies_version_3;
+  const bool stands = may_rest && !is_paced;
   stands_after_ = stands ? std::optional(log_.delivered()) : std::nullopt;
   Duration patience = stands ? Timing::standing_fetch_time : Timing::fetch_patience;
   if (must_not_wait) patience = {};

@@ -47,7 +47,7 @@ class Fetcher {
   [[nodiscard]] std::vector<const Peer*> other_sources() const;
   [[nodiscard]] std::string choose_source() const;
   [[nodiscard]] bool is_from_stale_source(const FetchReply& reply) const;
-  [[nodiscard]] bool may_pace(const Peer& source) const;
+  [[nodiscard]] bool may_pace() const;
   void replace_fetch(Instant now);
   [[nodiscard]] Instant request_overdue_at() const;
   void on_request_overdue();

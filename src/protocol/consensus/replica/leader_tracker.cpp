@@ -30,7 +30,7 @@ void LeaderTracker::track_freshness() {
   if (raft.applied() >= checkpoint_->commit) note_fresh(vouched);
 }
 
-/// A leader of an earlier version, or with another setting, may send its heartbeats rarely.
+/// A leader with another setting may send its heartbeats rarely.
 Instant LeaderTracker::proof_due() const {
   if (!fresh_at_ || !log_.participates() || !log_.hears_leader()) return never;
   if (doubts_since_) return *doubts_since_;
@@ -71,7 +71,7 @@ bool LeaderTracker::is_core_current() const {
 std::string_view LeaderTracker::name() const {
   if (log_.refuses_requests()) return {};
   // More proposals would only keep that leader's log ahead of its successor's.
-  if (is_core_current() && log_.raft()->wants_to_depose()) return {};
+  if (is_core_current() && log_.raft()->follows_unfit_leader()) return {};
   if (is_core_current()) return log_.name_of(log_.raft()->leader());
   // A hint that names this member is about a term that is over.
   if (!has_hint() || hint_.leader == context_.config.self) return {};

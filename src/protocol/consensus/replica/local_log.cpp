@@ -152,7 +152,9 @@ void LocalLog::on_peers(const std::optional<Life>& leader_before) {
     if (!stands) name = one.name;
   }
   const auto is_down = [](const Peer& one) { return !one.is_live(); };
-  const auto is_unfit = [](const Peer& one) { return one.is_live() && one.cannot_apply; };
+  const auto is_unfit = [](const Peer& one) {
+    return one.is_live() && one.cannot_apply && !is_mutant(LivenessMutant::unfit_member_leads);
+  };
   if (raft_) raft_->set_down(voter_ids_where(context_.peers, is_down));
   input(&raft::Raft::set_unfit, voter_ids_where(context_.peers, is_unfit));
   const bool has_leader_failed = leader_before && leader_life() != leader_before;
@@ -209,7 +211,7 @@ void LocalLog::perform_effects() {
 void LocalLog::perform(raft::Send& effect) {
   const std::string_view name = route_to(effect.to);
   if (name.empty()) return;
-  const bool is_all_clear = leads() && has_all_clear() && context_.reads_all_clear(name);
+  const bool is_all_clear = leads() && has_all_clear();
   context_.send(name, RaftFrame{id_, context_.config.raft.self, effect.to,
                                 std::move(effect.message), is_all_clear});
 }

@@ -206,23 +206,12 @@ void Replica::set_clock(std::uint64_t unix_seconds, Instant now) {
 void Replica::on_peers(const Peers& peers, Instant now, ReplicaEffects& effects) {
   state_->input(now, effects, [&] {
     const std::optional<Life> leader_before = state_->log.leader_life();
-    state_->context.peers = peers.judged_by(required_version());
+    state_->context.peers = peers;
     state_->log.on_peers(leader_before);
     state_->alarm.on_peers();
     state_->autopilot.on_peers();
     state_->fetcher.on_peers();
   });
-}
-
-void Replica::require_version(std::uint8_t version, Instant now, ReplicaEffects& effects) {
-  if (version <= required_version()) return;
-  state_->context.required_version = version;
-  const Peers judged = state_->context.peers.judged_by(version);
-  if (judged.shared() != state_->context.peers.shared()) on_peers(judged, now, effects);
-}
-
-std::uint8_t Replica::required_version() const {
-  return state_->context.required_version;
 }
 
 void Replica::on_frame(const std::string& from, Frame frame, Instant now, ReplicaEffects& effects) {
@@ -328,9 +317,6 @@ bool Replica::is_stopping() const {
   return state_->autopilot.is_stopping();
 }
 
-bool Replica::gossips_all_clear() const {
-  return state_->autopilot.gossips_all_clear();
-}
 const std::string& Replica::source() const {
   return state_->fetcher.source();
 }

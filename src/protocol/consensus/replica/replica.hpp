@@ -154,10 +154,7 @@ class Replica {
   void set_clock(std::uint64_t unix_seconds, Instant now);
   /// The failure detector's members changed; all of them, by name, self included.
   void on_peers(const Peers& peers, Instant now, ReplicaEffects& effects);
-  /// Takes Registry::needed_version(). Members that are too old for it neither lead nor get a seat.
-  void require_version(std::uint8_t version, Instant now, ReplicaEffects& effects);
   /// The highest so far.
-  [[nodiscard]] std::uint8_t required_version() const;
   void on_frame(const std::string& from, Frame frame, Instant now, ReplicaEffects& effects);
   /// The stream to a member broke or could not be opened: what is on its way to it is lost.
   void on_unreachable(const std::string& peer, Instant now, ReplicaEffects& effects);
@@ -203,7 +200,6 @@ class Replica {
   [[nodiscard]] bool has_seen_fork() const;
   /// It would leave its log for that of any cluster that it meets.
   [[nodiscard]] bool is_tentative() const;
-  [[nodiscard]] bool gossips_all_clear() const;
   /// The member that it fetches from; empty if none.
   [[nodiscard]] const std::string& source() const;
   [[nodiscard]] const ReplicaConfig& config() const;

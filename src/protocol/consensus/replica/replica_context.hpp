@@ -34,8 +34,7 @@ struct ReplicaContext {
   /// The wall clock said clock_seconds (since 1970) at clock_read_at.
   std::uint64_t clock_seconds = 0;
   Instant clock_read_at;
-  Peers peers = {};                   // sorted by name; empty until the first on_peers()
-  std::uint8_t required_version = 0;  // `peers` are judged by it
+  Peers peers = {};  // sorted by name; empty until the first on_peers()
   ReplicaCounters counters = {};
   Tentative tentative = Tentative::no;
   Reason fork = {};                   // set by ForkAlarm; meanwhile no frame comes in or goes out
@@ -52,15 +51,12 @@ struct ReplicaContext {
     return clock_seconds + static_cast<std::uint64_t>(std::max<std::int64_t>(since.count(), 0));
   }
   [[nodiscard]] const Peer* peer(std::string_view name) const { return peers.find(name); }
-  /// A member that has ended may come back as an older version.
-  [[nodiscard]] bool reads_all_clear(std::string_view name) const {
-    const Peer* const found = peer(name);
-    return found != nullptr && found->applies_version_3 && found->is_live();
-  }
-  /// Failed members count too: to wait for one is better than to have two logs.
+  /// Failed members count too, and so do refused ones: to wait for one is better than to have two
+  /// logs.
   [[nodiscard]] bool others_have_a_log() const {
     return !config.lost_log.is_nobody() || std::ranges::any_of(peers, [this](const Peer& one) {
-      return one.name != config.self && (!one.log.is_nobody() || one.knows_a_log);
+      if (one.name == config.self) return !one.outdated.empty();
+      return !one.log.is_nobody() || one.knows_a_log;
     });
   }
   /// Replies are sent to a name, so one that is meant for an earlier process may arrive here.

@@ -382,15 +382,6 @@ TEST(ReplicaServeTest, WhoHasNoVoteSaysWhoHas) {
   EXPECT_EQ(reply.voters, (std::vector<std::string>{"b"_host, "c"_host}));
 }
 
-TEST(FetchServer, KeepsTheAllClearFromMembersThatCannotReadIt) {
-  Driven voter(1);
-  voter.wait(2s);
-  ASSERT_TRUE(voter.replica().gossips_all_clear());
-  voter.sent.clear();
-  voter.hear("b"_host, Fetch{});
-  EXPECT_FALSE(voter.only<FetchReply>().is_all_clear);
-}
-
 /// Answers the follower's next fetch with one command.
 void serve(Driven& follower, const std::string& leader, std::uint64_t term, std::uint64_t index) {
   std::string source;

@@ -16,8 +16,7 @@ void StatusReporter::tick() {
 
 bool StatusReporter::has_all_clear(Instant now) const {
   if (log_.leads()) return log_.has_all_clear();
-  const Peer* const peer = context_.peer(leader());
-  return peer != nullptr && (peer->finds_voters_whole || leader_.has_all_clear(now));
+  return context_.peer(leader()) != nullptr && leader_.has_all_clear(now);
 }
 
 /// Whether another voter has this member's name: an earlier life, whose disk is lost.

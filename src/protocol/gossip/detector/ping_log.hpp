@@ -58,7 +58,7 @@ class PingLog {
     outbox_.send_with(
         record.address,
         wire::Ping{
-            .sequence = sequence, .target = record.life.id, .digest = context_.digest_for(slot)},
+            .sequence = sequence, .target = record.life.id, .digest = context_.digest_with_facts()},
         slot, add);
     context_.routes.on_ping();
     return sequence;

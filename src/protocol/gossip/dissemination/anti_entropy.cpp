@@ -52,7 +52,8 @@ void AntiEntropy::schedule() {
 }
 
 void AntiEntropy::on_digest(Slot slot, std::uint64_t digest) {
-  const bool has_same_members = (digest ^ context_.digest_for(slot)) <= Context::coordinates_bits;
+  const bool has_same_members =
+      (digest ^ context_.digest_with_facts()) <= Context::coordinates_bits;
   has_synced_ = has_synced_ || (has_same_members && !context_.has_batches());
   if (has_same_members && !context_.gossips_coordinates()) return;
   const bool is_swim = context_.config.profile == Profile::swim;
@@ -64,11 +65,12 @@ void AntiEntropy::on_digest(Slot slot, std::uint64_t digest) {
 }
 
 void AntiEntropy::on_compared(Slot slot, std::uint64_t digest) {
-  has_synced_ = has_synced_ || digest == context_.digest_for(slot);
-  if (digest == context_.digest_for(slot) || is_mutant(Mutant::digests_always_equal)) return;
+  has_synced_ = has_synced_ || digest == context_.digest_with_facts();
+  if (digest == context_.digest_with_facts() || is_mutant(Mutant::digests_always_equal)) return;
   if (!has_room_for(slot) || context_.has_batches()) return;
   // A comparison lists all members, so coordinates get fewer the more there are.
-  const bool is_for_coordinates = (digest ^ context_.digest_for(slot)) <= Context::coordinates_bits;
+  const bool is_for_coordinates =
+      (digest ^ context_.digest_with_facts()) <= Context::coordinates_bits;
   if (is_for_coordinates && !context_.gossips_coordinates() &&
       context_.prng.below(context_.table.live_count()) >= Context::coordinates_gossip_max) {
     return;
@@ -179,10 +181,7 @@ void AntiEntropy::on_deadline() {
   if (context_.now < next_compare_) return;
   schedule();
   if (context_.has_batches()) return;
-  // Where most are of a version that knows no facts, the few others are asked every other time.
-  const bool is_for_all = (++comparisons_ & 1U) == 0;
-  const auto is_asked = [&](Slot slot) { return is_for_all || context_.tells_facts(slot); };
-  for (const Slot slot : context_.pick_live(1, is_asked)) {
+  for (const Slot slot : context_.pick_live(1, [](Slot) { return true; })) {
     pings_.ping(slot, PingPurpose::compare);
   }
 }

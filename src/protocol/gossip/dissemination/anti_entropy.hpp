@@ -81,7 +81,6 @@ class AntiEntropy {
   Instant next_compare_ = never;
   Instant next_allowed_{};
   bool has_synced_ = false;
-  unsigned comparisons_ = 0;
   unsigned settling_left_ = 0;
   Duration settling_step_{};
 };

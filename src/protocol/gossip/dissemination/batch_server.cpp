@@ -29,12 +29,7 @@ void BatchServer::on_newcomer(Slot slot) {
 }
 
 bool BatchServer::can_serve_all() const {
-  const MemberTable& table = context_.table;
-  return table.live_count() <= members_max && std::ranges::all_of(table.live(), [&](Slot slot) {
-           // A record that came without tags names no version.
-           return table.at(slot).protocol >= wire::protocol_with_batches ||
-                  table.at(slot).state == State::suspect;
-         });
+  return context_.table.live_count() <= members_max;
 }
 
 /// Keeps the requests below about 500 a second.
@@ -46,10 +41,7 @@ std::uint16_t BatchServer::update_interval() {
 }
 
 std::uint16_t BatchServer::on_welcome(StreamId id, const LifeId& life) {
-  const auto slot = context_.table.find(life);
-  if (!is_serving() || !slot || context_.table.at(*slot).protocol < wire::protocol_with_batches) {
-    return 0;
-  }
+  if (!is_serving() || !context_.table.find(life)) return 0;
   const std::uint64_t told = pending_.empty() ? gossip_.journal()->newest() : before_pending_;
   readers_[id] = {.life = life, .cursor = {.records = told, .facts = 0}};
   if (context_.now == began_) offer();
@@ -138,7 +130,7 @@ void BatchServer::offer() {
   for (const Slot slot : context_.table.live()) {
     const Record& record = context_.table.at(slot);
     if (context_.is_self(slot) || std::ranges::binary_search(reading, record.life.id)) continue;
-    if (context_.now < next_offers_[slot] || !context_.knows_links(slot)) continue;
+    if (context_.now < next_offers_[slot]) continue;
     next_offers_[slot] = context_.now + std::min(context_.now - began_, offer_gap_max);
     context_.send(record.address, writer);
   }

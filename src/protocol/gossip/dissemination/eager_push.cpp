@@ -74,7 +74,7 @@ void EagerPush::flush_if_due() {
   tell_subjects();
   const std::vector<Slot> targets =
       push_targets(context_, [&](Slot slot) { return slot != only_about; });
-  pack(targets);
+  pack();
   for (const Slot target : targets) {
     for (const Slice payload : packed_) context_.send(context_.table.at(target).address, payload);
   }
@@ -92,9 +92,7 @@ void EagerPush::tell_subjects() {
   }
 }
 
-void EagerPush::pack(const std::vector<Slot>& targets) {
-  const bool all_read_facts =
-      std::ranges::all_of(targets, [this](Slot slot) { return context_.tells_facts(slot); });
+void EagerPush::pack() {
   packed_.clear();
   wire::DatagramWriter writer(context_.envelope());
   std::size_t taken = 0;
@@ -104,9 +102,7 @@ void EagerPush::pack(const std::vector<Slot>& targets) {
       const News& news = pending_[taken];
       const auto update = compose(news);
       if (update && !writer.add(*update)) break;
-      if (update && news.has_facts) {
-        facts_.push_with_record(news.slot, all_read_facts ? &writer : nullptr);
-      }
+      if (update && news.has_facts) facts_.push_with_record(news.slot, writer);
       ++taken;
     }
     if (!writer.empty()) packed_.push_back(context_.effects->keep(writer.bytes()));

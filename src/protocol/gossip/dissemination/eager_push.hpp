@@ -69,7 +69,7 @@ class EagerPush {
 
   [[nodiscard]] std::optional<wire::Update> compose(const News& news) const;
   void drop_repeats();
-  void pack(const std::vector<Slot>& targets);
+  void pack();
   void tell_subjects();
 
   Context& context_;

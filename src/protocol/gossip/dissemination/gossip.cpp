@@ -144,20 +144,13 @@ void Gossip::on_deadline() {
       context_.config.profile == Profile::swim && context_.config.gossip_fanout != 0
           ? context_.config.gossip_fanout
           : tick_fanout;
-  const bool has_updates = !queue_.empty();
-  const auto is_wanted = [&](Slot slot) { return has_updates || facts_.is_for(slot); };
-  const std::vector<Slot> targets = context_.pick_live(fanout, is_wanted);
-  // Where most members are of a version that knows no facts, the pick may miss the others.
-  const bool is_for_nobody =
-      targets.empty() && std::ranges::none_of(context_.table.live(), [&](Slot slot) {
-        return !context_.is_self(slot) && is_wanted(slot);
-      });
-  if (is_for_nobody && !has_updates) return facts_.clear();
   awaits_others_ = context_.others() == 0;
+  if (awaits_others_ && queue_.empty()) facts_.clear();
   if (awaits_others_) return;
+  const std::vector<Slot> targets = context_.pick_live(fanout, [](Slot) { return true; });
   for (const Slot target : targets) {
     wire::DatagramWriter writer(context_.envelope());
-    queue_.fill(writer, facts_.room_wanted(target));
+    queue_.fill(writer, facts_.room_wanted());
     facts_.fill(writer, target);
     if (!writer.empty()) context_.send(context_.table.at(target).address, writer);
   }

@@ -34,7 +34,7 @@ class Outbox {
     if (context_.phase == Phase::leaving || context_.phase == Phase::aside) tell_of_end(writer);
     if (receiver) tell_about_itself(*receiver, writer);
     add(writer);
-    queue_.fill(writer, receiver ? facts_.room_wanted(*receiver) : 0);
+    queue_.fill(writer, receiver ? facts_.room_wanted() : 0);
     if (receiver) facts_.fill(writer, *receiver);
     context_.send(to, writer);
   }

@@ -179,7 +179,7 @@ void FactKeeper::take(Slot slot, const wire::Facts& told, std::optional<wire::Ag
 // --- Asking for what is lacking --------------------------------------------------------------
 
 void FactKeeper::note_lack(const Subject& subject, Slot teller, wire::Age age) {
-  if (context_.is_self(teller) || !context_.tells_facts(teller)) return;
+  if (context_.is_self(teller)) return;
   Lack& lack = lacks_[subject];
   const LifeId& owner = context_.table.at(subject.slot).life.id;
   if (lack.asked && lack.owner == owner) return;

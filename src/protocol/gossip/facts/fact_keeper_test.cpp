@@ -206,43 +206,6 @@ TEST_F(FactKeeperTest, RefusesVersionsThatJumpAndFactsThatAreTooLong) {
   EXPECT_EQ(effects_of<Publish>().size(), 1U) << "reported once a minute";
 }
 
-TEST_F(FactKeeperTest, TellsMembersOfVersion1Nothing) {
-  for (const Slot slot : context_.table.slots()) {
-    Record record = context_.table.at(slot);
-    if (!context_.is_self(slot)) record.protocol = 1;
-    context_.table.put(record);
-  }
-  keeper_.set_own(Topic::tags, {{"a", "1"}});
-  gossip_.flush();
-
-  EXPECT_TRUE(effects_of<SendDatagram>().empty());
-  EXPECT_EQ(context_.digest_for(other_), context_.digest());
-}
-
-/// In the middle of an upgrade. A random pick may miss the few that know facts.
-TEST_F(FactKeeperTest, FindsTheOneMemberOfManyThatKnowsFacts) {
-  constexpr std::uint8_t old_members = 200;
-  for (std::uint8_t i = 0; i < old_members; ++i) {
-    Record record = context_.table.at(put("old" + std::to_string(i), {9, i + 1U}, 10 + i));
-    record.protocol = 1;
-    context_.table.put(record);
-  }
-  keeper_.set_own(Topic::tags, {{"a", "1"}});
-  gossip_.flush();
-  const auto is_told = [&] {
-    return std::ranges::any_of(effects_of<SendDatagram>(), [](const SendDatagram& one) {
-      return one.to == Address::v4(10, 0, 0, 2, 7420) || one.to == Address::v4(10, 0, 0, 3, 7420);
-    });
-  };
-  for (int ticks = 0; ticks < 1000 && !is_told(); ++ticks) {
-    ASSERT_NE(gossip_.next_deadline(), never) << "it was given up";
-    context_.now = gossip_.next_deadline();
-    gossip_.on_deadline();
-    gossip_.flush();
-  }
-  EXPECT_TRUE(is_told());
-}
-
 TEST_F(FactKeeperTest, ComparesAndRepairsBothSides) {
   tell({{"a", "1"}}, 0);
   keeper_.set_own(Topic::tags, {{"mine", "1"}});

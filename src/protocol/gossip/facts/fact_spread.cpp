@@ -24,7 +24,7 @@ void FactSpread::add(Slot slot, std::uint8_t topic, std::uint64_t since, wire::A
   if (is_pushed) push(subject);
 }
 
-void FactSpread::push_with_record(Slot slot, wire::DatagramWriter* writer) {
+void FactSpread::push_with_record(Slot slot, wire::DatagramWriter& writer) {
   for (auto at = entries_.lower_bound({slot, 0}); at != entries_.end() && at->first.slot == slot;
        ++at) {
     const auto& [subject, entry] = *at;
@@ -32,7 +32,7 @@ void FactSpread::push_with_record(Slot slot, wire::DatagramWriter* writer) {
     const FactList* const list = context_.table.facts().find(slot, subject.topic);
     if (list == nullptr || !list->is_urgent()) continue;
     const wire::Facts told = list->changes(entry.owner, entry.since, list_);
-    if (writer != nullptr && told.list.size() <= writer->facts_room() && writer->add(told)) {
+    if (told.list.size() <= writer.facts_room() && writer.add(told)) {
       std::erase(urgent_, subject);
     } else {
       push(subject);
@@ -49,7 +49,7 @@ void FactSpread::send_to_all(std::uint8_t topic) {
   if (put(entry->second, writer.facts_room(), writer, bytes) != Fit::fits) return;
   const Slice payload = context_.effects->keep(writer.bytes());
   for (const Slot slot : context_.table.live()) {
-    if (context_.is_self(slot) || !context_.tells_facts(slot)) continue;
+    if (context_.is_self(slot)) continue;
     const Address& address = context_.table.at(slot).address;
     if (context_.routes.configured_for(address) == Transport::udp) context_.send(address, payload);
   }
@@ -134,8 +134,7 @@ FactSpread::Fit FactSpread::put(const Entry& entry, std::size_t room, wire::Data
 }
 
 void FactSpread::fill(wire::DatagramWriter& writer, Slot receiver) {
-  if (!is_for(receiver)) return;
-  const bool knows_facts = context_.tells_facts(receiver);
+  if (entries_.empty()) return;
   std::array<std::size_t, 256> used{};  // by topic
   std::vector<Subject> gone;
   sent_.clear();
@@ -145,7 +144,7 @@ void FactSpread::fill(wire::DatagramWriter& writer, Slot receiver) {
     if (room == 0 || ++looks > looks_max) break;
     const Subject& subject = key.subject;
     std::size_t& bytes = used[subject.topic];
-    if ((subject.slot != cluster_slot && !knows_facts) || bytes >= topic_bytes_max) continue;
+    if (bytes >= topic_bytes_max) continue;
     if (subject.slot == receiver) {  // it needs not be told, and may be the only one there is
       sent_.push_back(key);
       continue;
@@ -160,19 +159,6 @@ void FactSpread::fill(wire::DatagramWriter& writer, Slot receiver) {
   for (const Key& key : sent_) {
     order_.erase(key);
     count(key);
-  }
-}
-
-/// Settings have a datagram of their own, for members that cannot read what else there is.
-void FactSpread::push_settings() {
-  const Subject subject{cluster_slot, 0};
-  if (std::erase(urgent_, subject) == 0) return;
-  wire::DatagramWriter writer(context_.envelope());
-  const bool is_added = writer.add(*context_.settings);
-  ROLLCALL_CHECK(is_added);
-  const Slice payload = context_.effects->keep(writer.bytes());
-  for (const Slot target : push_targets(context_, [](Slot) { return true; })) {
-    context_.send(context_.table.at(target).address, payload);
   }
 }
 
@@ -197,11 +183,9 @@ void FactSpread::pack() {
 void FactSpread::flush_if_due() {
   if (urgent_.empty() || context_.now < last_push_ + push_spacing(context_)) return;
   last_push_ = context_.now;
-  push_settings();
   pack();
   if (packed_.empty()) return;
-  const auto knows_facts = [this](Slot slot) { return context_.tells_facts(slot); };
-  for (const Slot target : push_targets(context_, knows_facts)) {
+  for (const Slot target : push_targets(context_, [](Slot) { return true; })) {
     for (const Slice payload : packed_) context_.send(context_.table.at(target).address, payload);
   }
 }

@@ -39,8 +39,8 @@ class FactSpread {
   /// `since`. Only news is pushed; what was found by comparison just travels along.
   void add(Slot slot, std::uint8_t topic, std::uint64_t since, wire::Age age);
   /// Adds the member's queued urgent facts to the datagram that pushes its record. Those that do
-  /// not fit, or all if there is no writer, get a push of their own.
-  void push_with_record(Slot slot, wire::DatagramWriter* writer);
+  /// not fit get a push of their own.
+  void push_with_record(Slot slot, wire::DatagramWriter& writer);
   /// Sends this member's queued facts under the topic to every member that it reaches by UDP.
   void send_to_all(std::uint8_t topic);
   /// Nearly all members have these facts, so no datagram is sent just for them.
@@ -54,14 +54,8 @@ class FactSpread {
 
   /// Adds as much as fits.
   void fill(wire::DatagramWriter& writer, Slot receiver);
-  /// The bytes that updates of members should leave free in a datagram to that member.
-  [[nodiscard]] std::size_t room_wanted(Slot receiver) const {
-    return is_for(receiver) ? room_kept : 0;
-  }
-  /// Whether anything is waiting for that member.
-  [[nodiscard]] bool is_for(Slot receiver) const {
-    return !entries_.empty() && (has_settings() || context_.tells_facts(receiver));
-  }
+  /// The bytes that updates of members should leave free in a datagram.
+  [[nodiscard]] std::size_t room_wanted() const { return entries_.empty() ? 0 : room_kept; }
   [[nodiscard]] bool has_settings() const { return entries_.contains({cluster_slot, 0}); }
   /// Whether anything is worth datagrams of its own every gossip interval.
   [[nodiscard]] bool wants_ticks() const;
@@ -111,7 +105,6 @@ class FactSpread {
   void count(Key key);
   void remove(const Subject& subject);
   void push(const Subject& subject);
-  void push_settings();
   void pack();
 
   Context& context_;

@@ -104,9 +104,11 @@ class Joiner {
   [[nodiscard]] JoinStage stage() const;
   [[nodiscard]] const JoinTrouble& trouble() const { return trouble_; }
   /// There are members where this node was sent to, and they and it do not take one another for
-  /// members of one cluster: one has another key, or no identity. Until it is in a cluster.
+  /// members of one cluster: one has another key, or no identity, or is too old. Until it is in a
+  /// cluster.
   [[nodiscard]] bool is_shut_out() const {
-    return (is_shut_out_ && wants_in()) || do_seeds_disagree();
+    const bool has_outdated_seeds = has_asked_outdated_ && !membership_.outdated().empty();
+    return ((is_shut_out_ || has_outdated_seeds) && wants_in()) || do_seeds_disagree();
   }
   [[nodiscard]] bool do_seeds_disagree() const {
     return membership_.do_seeds_disagree() && is_new();
@@ -150,6 +152,7 @@ class Joiner {
                     const wire::StreamMessage& reply);
   void handle_join_reply(const Place& place, const wire::JoinReply& reply);
   void on_foreign(const Place& place, const wire::Update& answerer);
+  std::string refusal_of_outdated(const wire::JoinReply& reply);
   void welcome(const Place& place, const wire::JoinReply& reply);
   void raise_boot(const Place& place, const wire::Update& known);
   void look_for_rival(const Place& place, const wire::Update& rival);
@@ -196,6 +199,7 @@ class Joiner {
   Instant next_try_ = never;
   JoinTrouble trouble_;
   bool is_shut_out_ = false;
+  bool has_asked_outdated_ = false;
 };
 
 }  // namespace rollcall::gossip

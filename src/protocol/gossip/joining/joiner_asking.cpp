@@ -207,6 +207,16 @@ void Joiner::on_foreign(const Place& place, const wire::Update& answerer) {
   give_up(place, foreign_cluster_text(own, other, context_.config.cluster));
 }
 
+/// Empty unless the member that answers is too old. Then its fellows are noted too.
+std::string Joiner::refusal_of_outdated(const wire::JoinReply& reply) {
+  if (reply.records.empty()) return {};
+  std::string refusal = membership_.refuse_if_outdated(reply.records.front());
+  if (refusal.empty()) return {};
+  has_asked_outdated_ = true;
+  for (const wire::Update& record : reply.records) membership_.refuse_if_outdated(record);
+  return refusal;
+}
+
 void Joiner::welcome(const Place& place, const wire::JoinReply& reply) {
   // The first record is that of the member that answers.
   const std::string why =
@@ -215,6 +225,9 @@ void Joiner::welcome(const Place& place, const wire::JoinReply& reply) {
     note_shut_out(place);
     return give_up(place, "its claim to be '" + std::string(reply.records.front().name) +
                               "' was rejected: " + why);
+  }
+  if (std::string refusal = refusal_of_outdated(reply); !refusal.empty()) {
+    return give_up(place, std::move(refusal));
   }
   is_shut_out_ = false;
   listener_.on_welcomed(reply);

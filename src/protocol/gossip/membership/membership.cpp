@@ -10,12 +10,11 @@
 #include "protocol/gossip/membership/lineage.hpp"
 #include "protocol/gossip/membership/own_word.hpp"
 #include "protocol/gossip/mutants.hpp"
-#include "protocol/wire/versions.hpp"
 
 namespace rollcall::gossip {
 namespace {
 
-Record record_of(const wire::Update& update, Instant now, std::uint8_t untold) {
+Record record_of(const wire::Update& update, Instant now) {
   return {.name = std::string(update.name),
           .life = update.life,
           .incarnation = update.incarnation,
@@ -24,8 +23,7 @@ Record record_of(const wire::Update& update, Instant now, std::uint8_t untold) {
           .tags = ByteVector(update.tags.begin(), update.tags.end()),
           .witness = update.witness,
           .since = now,
-          .unfit = update.unfit,
-          .protocol = wire::protocol_in(update.tags, untold)};
+          .unfit = update.unfit};
 }
 
 /// supersedes(), unless a mutant has it otherwise.
@@ -52,8 +50,7 @@ void Membership::begin(std::uint64_t boot) {
            .life = {boot, context_.prng.life_id()},
            .address = context_.config.advertise,
            .tags = part_tags(context_.config.tags, proof_room(context_.config)).in_record,
-           .since = context_.now,
-           .protocol = context_.config.protocol});
+           .since = context_.now});
 }
 
 Slot Membership::put_own(Record record) {
@@ -137,7 +134,7 @@ void Membership::outlive(State verdict) {
   const bool fits = writer.add(own) && writer.add(wire::notice(wire::Notice::still_running));
   ROLLCALL_CHECK(fits);
   for (const Slot slot : context_.around(context_.self, Context::ring_judges)) {
-    if (context_.knows_links(slot)) context_.send(context_.table.at(slot).address, writer);
+    context_.send(context_.table.at(slot).address, writer);
   }
 }
 
@@ -255,6 +252,13 @@ std::string Membership::objection_to(const wire::Update& newcomer) const {
       sift(newcomer, known ? &context_.table.at(*known) : nullptr, context_.config).why);
 }
 
+std::string Membership::refuse_if_outdated(const wire::Update& record) {
+  const auto known = context_.table.find(record.name);
+  const bool is_superseded = known && record.life < context_.table.at(*known).life;
+  if (is_superseded || record.name == context_.config.name) return {};
+  return objection_to(record).empty() ? outdated_.refusal_of(record) : std::string();
+}
+
 void Membership::learn_new_name(const wire::Update& told, Provenance provenance) {
   if (context_.table.size() >= context_.config.members_max) {
     return warn_now_and_then("the member table is full (" +
@@ -262,9 +266,8 @@ void Membership::learn_new_name(const wire::Update& told, Provenance provenance)
                              std::string(told.name) + " was refused");
   }
   const auto update = believed(told, nullptr);
-  if (!update) return;
-  const Slot slot =
-      context_.table.put(record_of(*update, context_.now, context_.config.protocol_untold));
+  if (!update || !outdated_.refusal_of(*update).empty()) return;
+  const Slot slot = context_.table.put(record_of(*update, context_.now));
   const Record& record = context_.table.at(slot);
   if (is_final(record.state)) {
     // Kept so that nothing older can revive it; nobody here knew it, so it is no event.
@@ -289,7 +292,7 @@ void Membership::learn_known(Slot slot, const wire::Update& told, Provenance pro
   }
   if (!is_plausible(known, told)) return;
   const auto counted = believed(told, &known);
-  if (!counted) return;
+  if (!counted || !outdated_.refusal_of(*counted).empty()) return;
   const wire::Update& update = *counted;
   // A failure that is not fresh news, of a life that lives as far as is known here: perhaps the
   // other side of a healed partition. The member is asked, not buried.
@@ -340,7 +343,7 @@ bool Membership::is_plausible(const Record& known, const wire::Update& update) {
 
 void Membership::replace(Slot slot, const wire::Update& update, Provenance provenance) {
   const Record before = context_.table.at(slot);
-  Record after = record_of(update, context_.now, context_.config.protocol_untold);
+  Record after = record_of(update, context_.now);
   if (is_mutant(Mutant::leave_is_failure) && after.state == State::left) {
     after.state = State::failed;
   }
@@ -348,10 +351,7 @@ void Membership::replace(Slot slot, const wire::Update& update, Provenance prove
     after.since -= context_.config.cleanup_time;
   }
   if (after.life == before.life) {
-    if (!update.has_tags) {
-      after.tags = before.tags;
-      after.protocol = before.protocol;
-    }
+    if (!update.has_tags) after.tags = before.tags;
     after.rtt = before.rtt;
     if (after.state == before.state) after.since = before.since;
     after.failed_elsewhere = before.failed_elsewhere && is_live(after.state);
@@ -478,6 +478,7 @@ void Membership::forget_all() {
 }
 
 void Membership::on_deadline() {
+  outdated_.on_deadline();
   if (context_.now < next_reap_) return;
   next_reap_ = never;
   reap(context_.table.failed());

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -10,6 +11,7 @@
 #include "protocol/gossip/detector/detector.hpp"
 #include "protocol/gossip/dissemination/gossip.hpp"
 #include "protocol/gossip/membership/lineage.hpp"
+#include "protocol/gossip/membership/outdated_members.hpp"
 
 namespace rollcall::gossip {
 
@@ -75,6 +77,10 @@ class Membership {
   [[nodiscard]] bool may_be_foreign(const LifeId& life) const;
   /// Why that member cannot be let in; empty: it can.
   [[nodiscard]] std::string objection_to(const wire::Update& newcomer) const;
+  /// If the record's release is too old, notes that member and returns why it is refused.
+  /// Otherwise the result is empty.
+  std::string refuse_if_outdated(const wire::Update& record);
+  [[nodiscard]] const OutdatedMembers::Names& outdated() const { return outdated_.names(); }
 
   void announce_self();
   void set_own_state(State state);
@@ -89,7 +95,9 @@ class Membership {
 
   /// Forgets failed and left members whose time is over.
   void on_deadline();
-  [[nodiscard]] Instant next_deadline() const { return next_reap_; }
+  [[nodiscard]] Instant next_deadline() const {
+    return std::min(next_reap_, outdated_.next_deadline());
+  }
 
  private:
   void reap(const SlotList& ended);
@@ -112,6 +120,7 @@ class Membership {
   Context& context_;
   Gossip& gossip_;
   MembershipListener& listener_;
+  OutdatedMembers outdated_{context_};
   Instant next_warning_{};
   bool do_seeds_disagree_ = false;
   /// Another cluster, or any while this node has none, has a record of this node's name.

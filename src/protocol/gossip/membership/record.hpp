@@ -66,8 +66,6 @@ struct Record {
   bool failed_elsewhere = false;
   /// It failed, here or elsewhere, while it was heard (wire::Update::unfit).
   bool unfit = false;
-  /// The latest version of the protocol that it speaks.
-  std::uint8_t protocol = wire::protocol_latest;
 
   [[nodiscard]] Standing standing() const { return {life, incarnation, state}; }
 };

@@ -81,14 +81,6 @@ CommandDone SettingsKeeper::change(const ChangeSettingsCommand& command) {
                            .is_local = is_local,
                            .more = cluster_.more};
   done.problems = validate(wanted.settings, context_.config.profile);
-  // An older member would ignore this and every later version of the settings.
-  const auto is_new = [this](Slot slot) { return context_.knows_links(slot); };
-  if (!is_local && wanted.settings.probe_interval == Duration::zero() &&
-      !std::ranges::all_of(context_.table.live(), is_new)) {
-    done.problems.push_back(
-        {"probe-interval",
-         "auto needs protocol 3 on all members; upgrade them first, or give a duration"});
-  }
   if (!done.problems.empty()) {
     done.result = CommandResult::invalid;
     return done;

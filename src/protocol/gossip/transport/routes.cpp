@@ -31,9 +31,8 @@ std::optional<Slot> Routes::member_at(const Address& address) const {
 Transport Routes::configured_for(const Address& to) const {
   if (!is_mixed_ && !prefers_links()) return Transport::udp;
   const Transport own = context_.config.transport;
-  const auto slot = member_at(to);
-  if (slot && !context_.knows_links(*slot)) return Transport::udp;
   if (own == Transport::tcp) return own;
+  const auto slot = member_at(to);
   if (!slot || context_.is_self(*slot)) return Transport::udp;
   const Record& record = context_.table.at(*slot);
   if (asks_for(record, Transport::tcp)) return Transport::tcp;
@@ -44,9 +43,7 @@ Transport Routes::configured_for(const Address& to) const {
 
 Transport Routes::transport_to(const Address& to) const {
   if (std::ranges::find(detours_, to) != detours_.end()) return Transport::tcp;
-  if (!avoids_udp_) return configured_for(to);
-  const auto slot = member_at(to);
-  return slot && !context_.knows_links(*slot) ? Transport::udp : Transport::tcp;
+  return avoids_udp_ ? Transport::tcp : configured_for(to);
 }
 
 void Routes::set_detours(std::vector<Address> members, bool is_for_all) {

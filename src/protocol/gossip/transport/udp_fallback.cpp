@@ -13,7 +13,7 @@ void UdpFallback::on_asked(Slot slot) {
   const Address& address = context_.table.at(slot).address;
   const bool went_by_udp = context_.routes.transport_to(address) != Transport::tcp &&
                            context_.routes.links().offered_by(address) == LinkId::none;
-  if (!went_by_udp || !context_.knows_links(slot)) return;
+  if (!went_by_udp) return;
   if (std::ranges::find(cases_, address, &Case::address) != cases_.end()) return;
   if (cases_.size() < cases_max) cases_.push_back({.address = address, .since = context_.now});
 }

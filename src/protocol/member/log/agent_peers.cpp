@@ -25,19 +25,12 @@ void read_advertisement(const gossip::Record& record, consensus::Peer& peer) {
   peer.expects = vote->expects;
   peer.votes_from_memory = vote->votes_from_memory;
   peer.gives_up_vote = vote->gives_up_vote;
-  peer.finds_voters_whole = vote->finds_voters_whole;
   peer.knows_a_log = vote->knows_a_log;
   peer.is_stopping = vote->is_stopping;
   peer.is_preferred = vote->is_preferred;
   peer.cannot_store = vote->cannot_store;
   peer.has_seen_fork = vote->has_seen_fork;
   peer.cannot_apply = vote->cannot_apply;
-  peer.relays = vote->relays;
-  peer.applies_version_3 = vote->applies_version_3;
-  peer.applies_version_4 = vote->applies_version_4;
-  peer.applies_version_5 = vote->applies_version_5;
-  peer.applies_version_6 = vote->applies_version_6;
-  peer.applies_version_7 = vote->applies_version_7;
   peer.avoids_leading = vote->avoids_leading;
 }
 

@@ -24,7 +24,7 @@ TEST(AdvertisementTest, SaysTheSameWhenItIsReadBack) {
   const Advertisement voter{.voter = 0xabc, .log = some_log, .expects = 3};
   const Advertisement waiting{.voter = 7, .log = {}, .expects = 5};
 
-  EXPECT_EQ(advertisement_text(voter), "0000000000000abc.0123456789abcdeffedcba9876543210.3.");
+  EXPECT_EQ(advertisement_text(voter), "0000000000000abc.0123456789abcdeffedcba9876543210.3.r3456");
   EXPECT_EQ(parse_advertisement(advertisement_text(voter)), voter);
   EXPECT_EQ(parse_advertisement(advertisement_text(waiting)), waiting);
   EXPECT_EQ(parse_advertisement(advertisement_text({})), Advertisement{})
@@ -33,14 +33,10 @@ TEST(AdvertisementTest, SaysTheSameWhenItIsReadBack) {
                               .log = some_log,
                               .votes_from_memory = true,
                               .gives_up_vote = true,
-                              .finds_voters_whole = true,
                               .knows_a_log = true,
                               .is_stopping = true,
-                              .is_preferred = true,
-                              .relays = true};
+                              .is_preferred = true};
   EXPECT_EQ(parse_advertisement(advertisement_text(leaving)), leaving);
-  EXPECT_EQ(parse_advertisement("0000000000000007..0"), Advertisement{.voter = 7})
-      << "of version 0.1";
   EXPECT_EQ(parse_advertisement("0000000000000007..0.zm9"),
             (Advertisement{.voter = 7, .votes_from_memory = true}))
       << "a later version says more";

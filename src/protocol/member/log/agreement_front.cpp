@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/member/log/log_rules.hpp"
 #include "protocol/member/log/status_pacer.hpp"
 #include "protocol/member/mutants.hpp"
 
@@ -45,19 +44,10 @@ bool is_same_leader(const std::optional<ClusterLeader>& a, const std::optional<C
 void AgreementFront::on_peers(const consensus::Peers& peers) {
   const auto self = std::ranges::find(peers, self_, &consensus::Peer::name);
   own_life_ = self == peers.end() ? LifeId{} : self->life.id;
-  peers_ = peers;
-  judge_versions();
-}
-
-void AgreementFront::judge_versions() {
-  judged_version_ = agreement_->registry().needed_version();
+  outdated_ = self == peers.end() ? std::vector<std::string>() : self->outdated;
   cannot_apply_.clear();
-  outdated_absent_.clear();
-  for (const consensus::Peer& peer : peers_) {
-    if (!peer.takes_part || peer.is_gone()) continue;
-    if (peer.is_live() && !peer.can_apply(judged_version_)) cannot_apply_.push_back(peer.name);
-    const bool holds_back = !peer.applies_version_5 && !agreement_->registry().has_version_5();
-    if (!peer.is_live() && holds_back) outdated_absent_.push_back(peer.name);
+  for (const consensus::Peer& peer : peers) {
+    if (peer.is_live() && peer.cannot_apply) cannot_apply_.push_back(peer.name);
   }
 }
 
@@ -89,23 +79,6 @@ bool AgreementFront::must_read_before(const registry::Join& join, Instant now) c
   return !agreement_->leadership().is_leading || has_gap(now) || !has_read_since_gap_;
 }
 
-std::optional<consensus::Frame> AgreementFront::refusal_of(const std::string& from,
-                                                           const consensus::Frame& frame) const {
-  if (const auto refusal = member::refusal_of(frame)) return *refusal;
-  if (!std::ranges::binary_search(cannot_apply_, from) || peers_.find(from)->applies_version_6) {
-    return std::nullopt;
-  }
-  if (const auto* const proposed = std::get_if<consensus::ProposeFrame>(&frame)) {
-    return consensus::ProposeRefused{.token = proposed->token,
-                                     .why = consensus::LogRefusal::no_leader};
-  }
-  if (const auto* const renew = std::get_if<consensus::Renew>(&frame)) {
-    return consensus::RenewReply{.token = renew->token,
-                                 .outcome = registry::Heartbeat::not_leading};
-  }
-  return std::nullopt;
-}
-
 void AgreementFront::set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until,
                                 Instant now, consensus::AgreementEffects& effects) {
   voter_counts_.start(token, wanted, until);
@@ -119,11 +92,8 @@ void AgreementFront::remove(consensus::RequestToken token, const consensus::Remo
 
 void AgreementFront::end_lease(const consensus::Removal& removal, Instant now,
                                consensus::AgreementEffects& effects) {
-  Removals::Request request{.removal = removal, .until = now + timeout_max, .has_caller = false};
-  // So late, a removal by id could end a successor's lease.
-  if (removal.cause == registry::Cause::left && !agreement_->releases_by_incarnation()) {
-    request.removal.has_lapsed = true;
-  }
+  const Removals::Request request{
+      .removal = removal, .until = now + timeout_max, .has_caller = false};
   removals_.start(next_token(), request, {*agreement_, now, effects});
 }
 
@@ -156,7 +126,6 @@ AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEff
   const auto is_proof = [this](const auto& one) { return proves_catching_up(*agreement_, one); };
   if (std::any_of(at(first), effects.end(), is_proof)) gate_.on_proof(now);
   ask_for_proof(step);
-  if (judged_version_ != agreement_->registry().needed_version()) judge_versions();
   const bool was_stale = is_stale(now);
   std::size_t kept = first;
   for (std::size_t next = first; next < effects.size(); ++next) {
@@ -228,11 +197,10 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
   using Kind = consensus::Reason::Kind;
   gate_.amend(of_log, now);
   of_log.cannot_apply = cannot_apply_;
-  of_log.outdated_absent = outdated_absent_;
+  of_log.outdated_absent = outdated_;
   of_log.stale_for = stale_guard_.corrected(of_log.stale_for, now);
   of_log.leases = agreement_->leases();
   if (is_open()) of_log.usage = agreement_->registry().usage();
-  of_log.groups_max = agreement_->groups_max();
   if (!of_log.unready && is_leader_outdated()) of_log.unready = {Kind::led_before_restart};
   // A member can be up to date while its own proposals are lost, or while nothing is committed.
   const bool is_stuck = agreement_->writes_wait_since() <= now - consensus::Timing::stale_max;

@@ -47,11 +47,6 @@ class AgreementFront {
   /// voters, the driver asks the engine for that number, and expects a change of the status.
   std::optional<std::uint8_t> on_status(const consensus::LogStatus& of_log, Instant now,
                                         consensus::AgreementEffects& effects);
-  /// The answer to another member's frame that must not be served, if this is one. Releases before
-  /// 0.4 have no StaleGuard. So one that cannot apply the log is refused here, or it would start
-  /// and renew leases whose holders never hear of their turn.
-  [[nodiscard]] std::optional<consensus::Frame> refusal_of(const std::string& from,
-                                                           const consensus::Frame& frame) const;
   /// Its answer is one consensus::ReadAnswered.
   void set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until, Instant now,
                   consensus::AgreementEffects& effects);
@@ -107,7 +102,6 @@ class AgreementFront {
   void end_next_lease(const Removals::Step& step);
   void end_waiting_leases(const Removals::Step& step);
   News take_news();
-  void judge_versions();
   [[nodiscard]] bool is_leader_outdated() const;
   [[nodiscard]] bool has_gap(Instant now) const;
 
@@ -128,10 +122,8 @@ class AgreementFront {
   std::uint64_t announced_view_ = 0;
   LifeId own_life_;
   LifeId ended_life_;
-  consensus::Peers peers_;
-  std::uint8_t judged_version_ = 0;           // what the log needed at the last judge_versions()
-  std::vector<std::string> cannot_apply_;     // as in LogStatus
-  std::vector<std::string> outdated_absent_;  // likewise
+  std::vector<std::string> cannot_apply_;  // as in LogStatus
+  std::vector<std::string> outdated_;      // as in Peer
 };
 
 }  // namespace rollcall::member

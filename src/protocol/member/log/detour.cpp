@@ -26,12 +26,20 @@ bool is_relayed_reply(const consensus::Frame& frame) {
 
 void Detour::on_peers(const consensus::Peers& peers) {
   peers_ = peers;
+  if (const consensus::Peer* const self = peers.find(self_)) outdated_ = self->outdated;
   std::erase_if(paths_, [this](const auto& one) { return !relays(one.first); });
 }
 
 bool Detour::relays(const std::string& name) const {
   const consensus::Peer* const peer = peers_.find(name);
-  return peer != nullptr && peer->relays && peer->is_live() && name != self_;
+  return peer != nullptr && peer->voter != 0 && peer->is_live() && name != self_;
+}
+
+/// An old clone of a listed member must not silence it.
+bool Detour::is_refused(const std::string& name) const {
+  if (!std::ranges::binary_search(outdated_, name)) return false;
+  const consensus::Peer* const listed = peers_.find(name);
+  return listed == nullptr || !listed->takes_part || !listed->is_live();
 }
 
 void Detour::on_unreachable(const std::string& peer, Instant now) {
@@ -40,6 +48,7 @@ void Detour::on_unreachable(const std::string& peer, Instant now) {
 }
 
 Detour::Verdict Detour::on_frame(const std::string& from, consensus::Frame frame, Instant now) {
+  if (is_refused(from)) return {};
   if (auto* const relay = std::get_if<consensus::Relay>(&frame)) {
     return on_relay(from, std::move(*relay), now);
   }

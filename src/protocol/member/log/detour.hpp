@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "protocol/consensus/frames.hpp"
 #include "protocol/consensus/replica/replica.hpp"
@@ -18,6 +19,9 @@ namespace rollcall::member {
 ///
 /// Only frames whose sender does not matter are relayed, and their replies. So no member can vote,
 /// or report a failure, in another's name.
+///
+/// Every frame passes here, so it also drops those of members that are refused as too old. They
+/// can still open a stream, because its hello names no release.
 ///
 /// Limits:  one hop; at most one entry for each member.
 /// Threads: none; the caller serialises calls.
@@ -46,8 +50,9 @@ class Detour {
     std::string asks_through;  // the relay of that member's latest request
   };
 
-  /// Whether it is another live member that knows Relay.
+  /// Whether it is another live member that could vote.
   [[nodiscard]] bool relays(const std::string& name) const;
+  [[nodiscard]] bool is_refused(const std::string& name) const;
   [[nodiscard]] Verdict on_relay(const std::string& from, consensus::Relay relay, Instant now);
 
   [[nodiscard]] bool is_overdue(const std::string& peer, Instant now) const {
@@ -56,6 +61,7 @@ class Detour {
 
   std::string self_;
   consensus::Peers peers_;
+  std::vector<std::string> outdated_;  // as in consensus::Peer
   std::string asked_;                  // got the latest renewal or read
   Instant reply_due_ = never;          // never once it has replied directly
   std::map<std::string, Path> paths_;  // those that were cut, to members that relay

@@ -15,7 +15,7 @@ class DetourTest : public testing::Test {
     for (const std::string& name : {leader_, source_}) {
       consensus::Peer& peer = peers_.emplace_back();
       peer.name = name;
-      peer.relays = true;
+      peer.voter = peers_.size();
     }
     detour_.on_peers(peers_);
     (void)detour_.on_frame(source_, consensus::FetchReply(), now_);
@@ -53,14 +53,21 @@ TEST_F(DetourTest, AlsoGoesThroughTheSourceWhileARenewalIsOverdue) {
   EXPECT_FALSE(detour_.copy_of(leader_, consensus::Renew(), now_));
 }
 
-TEST_F(DetourTest, SendsNothingToOrThroughAnOlderVersion) {
-  for (consensus::Peer& old : peers_) {
-    old.relays = false;
-    detour_.on_peers(peers_);
-    detour_.on_unreachable(leader_, now_);
-    EXPECT_FALSE(detour_.copy_of(leader_, consensus::Renew(), now_)) << old.name;
-    old.relays = true;
-  }
+TEST_F(DetourTest, DropsTheFramesOfAnOutdatedMemberButNotOfAListedOneWithItsName) {
+  const std::string old = sample::host_name(3);
+  consensus::Peer& self = peers_.emplace_back();
+  self.name = sample::host_name(0);
+  self.outdated = {leader_, old};
+  std::ranges::sort(self.outdated);
+  detour_.on_peers(peers_);
+  const auto arrives_from = [this](const std::string& name) {
+    return std::holds_alternative<Detour::Arrived>(
+        detour_.on_frame(name, consensus::Renew(), now_));
+  };
+
+  EXPECT_FALSE(arrives_from(old));
+  EXPECT_TRUE(arrives_from(leader_));
+  EXPECT_TRUE(arrives_from(sample::host_name(4))) << "a newcomer whose record is on its way";
 }
 
 TEST_F(DetourTest, TakesNoReportInAnothersNameAndRepliesOnlyFromItsSource) {

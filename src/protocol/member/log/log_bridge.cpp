@@ -3,6 +3,7 @@
 #include "protocol/member/log/log_bridge.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/prng.hpp"
@@ -86,6 +87,13 @@ void LogBridge::measure_distances() {
   if (self && peers_.measure(members, *self)) are_peers_new_ = true;
 }
 
+void LogBridge::follow_outdated() {
+  const auto names = context_.node().outdated_members() | std::views::keys;
+  if (std::ranges::equal(names, outdated_)) return;
+  outdated_.assign(names.begin(), names.end());
+  are_peers_new_ = true;
+}
+
 void LogBridge::note_changes(std::span<const gossip::Slot> changed) {
   const gossip::MemberTable& members = context_.members();
   are_peers_new_ = true;
@@ -116,11 +124,13 @@ void LogBridge::after_input(std::span<const gossip::Slot> changed) {
   if (std::exchange(lacks_seeds_, lacks_seeds) != lacks_seeds) are_peers_new_ = true;
   const std::pair clusters(lineage_.own().id, lineage_.other_cluster());
   if (std::exchange(clusters_, clusters) != clusters) are_peers_new_ = true;
+  follow_outdated();
   if (!are_peers_new_) return;
   const Phase phase = node.phase();
   has_looked_ = has_looked_ || (phase != Phase::starting && phase != Phase::joining &&
                                 phase != Phase::conflict && !node.is_shut_out());
-  if (!has_looked_) return;
+  // The log must hear of outdated members at once: it drops their frames, and founds nothing.
+  if (!has_looked_ && outdated_.empty()) return;
   due_ = published_ + copy_interval(consensus::Timing::copy_time_per_member, node);
   // A voter must hear at once that its leader has failed, and a founder that a log exists. Others
   // first collect what belongs together.
@@ -153,6 +163,7 @@ void LogBridge::after_input(std::span<const gossip::Slot> changed) {
     self.is_cut_off = is_cut_off;
     self.lacks_seeds = lacks_seeds;
     self.awaits_members = has_batches;
+    self.outdated = outdated_;
     peers = peers.with(self);
   }
   context_.add(PublishPeers{std::move(peers)});

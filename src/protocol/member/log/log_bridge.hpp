@@ -28,6 +28,7 @@ class LogBridge final : public Extension {
   void anticipate_log();
   void follow_batches(bool has_batches);
   void measure_distances();
+  void follow_outdated();
   void note_changes(std::span<const gossip::Slot> changed);
   void set_tags(CommandId id, Tags tags);
 
@@ -41,6 +42,7 @@ class LogBridge final : public Extension {
   bool are_peers_new_ = false;
   bool is_cut_off_ = false;
   bool lacks_seeds_ = false;
+  std::vector<std::string> outdated_;  // as in consensus::Peer
   /// It has joined, or has found nobody to join.
   bool has_looked_ = false;
   Instant published_{};

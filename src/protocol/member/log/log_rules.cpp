@@ -48,11 +48,9 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .expects = expects,
           .votes_from_memory = votes_from_memory,
           .gives_up_vote = replica.gives_up_vote(),
-          .finds_voters_whole = replica.gossips_all_clear(),
           .knows_a_log = follows && !is_mutant(Mutant::followers_hide_the_log),
           .is_stopping = replica.is_stopping(),
           .is_preferred = replica.config().is_preferred,
-          .relays = true,
           .cannot_store = own->store_failing(),
           .has_seen_fork = replica.has_seen_fork(),
           .followed_log = replica.announced_log(),
@@ -61,11 +59,6 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
 
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
                              const consensus::LogId& log, const consensus::Agreement& agreement) {
-  of_log.applies_version_3 = true;
-  of_log.applies_version_4 = true;
-  of_log.applies_version_5 = true;
-  of_log.applies_version_6 = true;
-  of_log.applies_version_7 = true;
   of_log.avoids_leading = config.avoids_leading;
   if (agreement.stopped_at() != never) of_log.cannot_apply = true;
   if (of_log.voter == 0) of_log.followed_log = log;  // etcd has it

@@ -8,9 +8,7 @@ void Removals::start(consensus::RequestToken token, const Request& request, cons
   const consensus::Removal& removal = request.removal;
   if (!request.has_caller && !without_caller_.insert(removal.member).second) return;
   open_.emplace(token, request);
-  const bool is_exact =
-      removal.cause != registry::Cause::left || step.agreement.releases_by_incarnation();
-  if (is_exact && step.agreement.registry().find_member(removal.member) != nullptr) {
+  if (step.agreement.registry().find_member(removal.member) != nullptr) {
     step.agreement.submit_removal(token, removal, request.until, step.now, step.effects);
   } else {
     step.agreement.read(token, request.until, step.now, step.effects);

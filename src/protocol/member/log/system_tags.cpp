@@ -44,16 +44,11 @@ std::string advertisement_text(const Advertisement& vote) {
   text += "." + std::to_string(vote.expects) + ".";
   if (vote.votes_from_memory) text += 'm';
   if (vote.gives_up_vote) text += 'g';
-  if (vote.finds_voters_whole) text += 'w';
   if (vote.knows_a_log) text += 'k';
   if (vote.is_stopping) text += 's';
   if (vote.is_preferred) text += 'p';
-  if (vote.relays) text += 'r';
-  if (vote.applies_version_3) text += '3';
-  if (vote.applies_version_4) text += '4';
-  if (vote.applies_version_5) text += '5';
-  if (vote.applies_version_6) text += '6';
-  if (vote.applies_version_7) text += '7';
+  // Release 0.4 uses its oldest rules beside a member without these.
+  text += vote.voter != 0 ? "r3456" : "3456";
   if (vote.avoids_leading) text += 'n';
   if (vote.cannot_store) text += 'd';
   if (vote.has_seen_fork) text += 'f';
@@ -71,7 +66,7 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
   const auto voter = parse_number<std::uint64_t>(digits, 16);
   const auto log = parse_log(next());
   const auto expects = parse_number<std::uint16_t>(next(), 10);
-  // Version 0.1 says no more than that, and a later one may say more.
+  // A later release may add letters and parts.
   const std::string_view flags = next();
   if (digits.size() != voter_digits || !voter || !log || !expects) return std::nullopt;
   return Advertisement{.voter = *voter,
@@ -79,16 +74,9 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .expects = *expects,
                        .votes_from_memory = flags.contains('m'),
                        .gives_up_vote = flags.contains('g'),
-                       .finds_voters_whole = flags.contains('w'),
                        .knows_a_log = flags.contains('k'),
                        .is_stopping = flags.contains('s'),
                        .is_preferred = flags.contains('p'),
-                       .relays = flags.contains('r'),
-                       .applies_version_3 = flags.contains('3'),
-                       .applies_version_4 = flags.contains('4'),
-                       .applies_version_5 = flags.contains('5'),
-                       .applies_version_6 = flags.contains('6'),
-                       .applies_version_7 = flags.contains('7'),
                        .avoids_leading = flags.contains('n'),
                        .cannot_store = flags.contains('d'),
                        .has_seen_fork = flags.contains('f'),

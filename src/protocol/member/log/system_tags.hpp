@@ -23,16 +23,9 @@ struct Advertisement {
   std::uint16_t expects = 0;
   bool votes_from_memory = false;
   bool gives_up_vote = false;
-  bool finds_voters_whole = false;
   bool knows_a_log = false;
   bool is_stopping = false;
   bool is_preferred = false;
-  bool relays = false;
-  bool applies_version_3 = false;
-  bool applies_version_4 = false;
-  bool applies_version_5 = false;
-  bool applies_version_6 = false;
-  bool applies_version_7 = false;
   bool avoids_leading = false;
   bool cannot_store = false;
   bool has_seen_fork = false;

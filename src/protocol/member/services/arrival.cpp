@@ -119,8 +119,6 @@ bool Arrival::has_heard(gossip::Slot slot) const {
   if (members.legacy(slot) != nullptr) return true;
   const Duration waited = context_.now - joined_at_;
   if (gossip::is_live(record.state)) {
-    // Older versions do not say whether they have services or more tags.
-    if (record.protocol < wire::protocol_with_links && waited < listen_time) return false;
     if (members.awaits_tags(slot)) return false;  // lookups filter by them
     return members.facts().find(slot, topic) != nullptr ||
            !wire::find_tag(record.tags, services_tag);

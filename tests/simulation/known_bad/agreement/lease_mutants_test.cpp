@@ -117,7 +117,7 @@ TEST(BadLiveness, OfStaleAgentsIsObjectedTo) {
 
 TEST(BadLiveness, OfSickVotersIsObjectedTo) {
   using enum LastingFaults::Fault;
-  expect_stalled_work(consensus::LivenessMutant::unfit_member_leads, old_release,
+  expect_stalled_work(consensus::LivenessMutant::unfit_member_leads, unreadable_log,
                       "has lost its lease");
   expect_stalled_work(raft::DiskMutant::slow_leader_steps_down, all_disks_slow,
                       "has lost its lease");

@@ -21,7 +21,6 @@ class SickVoterMutants : public testing::Test {
 
 TEST_F(SickVoterMutants, AnUnfitLeaderRenewsNoLease) {
   choose_mutant(consensus::LivenessMutant::unfit_member_leads);
-  EXPECT_EQ(leave_the_longest_log_to(1, Defect::old_release), "no lease is renewed");
   EXPECT_EQ(leave_the_longest_log_to(1, Defect::unreadable_log), "no lease is renewed");
 }
 
