@@ -30,6 +30,8 @@ namespace rollcall {
 struct ClientOptions {
   /// "[https://]HOST:PORT" or "unix:PATH" of the agent; by default 127.0.0.1:7480. With several,
   /// separated by commas, the client moves on when one fails. Its services belong to the first.
+  /// An agent before 0.4.0 is refused for leases, services and watches, as not_allowed. While
+  /// another one may be newer, the client warns once on standard error and moves on.
   std::string http = {};
   /// The token, or "@FILE" for a file that begins with it and is read for each request. While
   /// that file is missing or empty, the last token is used.
@@ -106,7 +108,6 @@ class Client {
   /// last reported. Later refusals are reported on standard error.
   /// With AbsentAgent::wait, it waits only for the first attempt, and at most 2 s. Bad fields are
   /// still refused, but only the agent judges a service's checks and size.
-  /// Errors: also not_allowed, at an agent before version 0.3.
   [[nodiscard]] std::expected<Serving, Error> serving(const Service& service,
                                                       PortCheck port_check = PortCheck::tcp,
                                                       AbsentAgent absent_agent = AbsentAgent::fail);

@@ -71,7 +71,7 @@ struct GroupMember {
   /// The member of the cluster that checks it; empty if no check is needed.
   std::string responsible = {};
 
-  // These are empty if they are not known, as after a join with a full meta.
+  // These are empty if they are not known, as when the meta had no room for them.
   /// The member of the cluster that it joined through. Only a member with a lease has one.
   std::string agent = {};
   /// The name of the API token that it joined with.

@@ -13,6 +13,7 @@
 #include "client/lease_requests.hpp"
 #include "client/remote_leases.hpp"
 #include "client/servings.hpp"
+#include "client/too_old.hpp"
 #include "system/io/process/background.hpp"
 #include "system/io/process/exceptions.hpp"
 #include "system/io/process/forks.hpp"
@@ -48,6 +49,21 @@ std::expected<std::vector<http::ServerAddress>, Error> servers_of(const ClientOp
                   .authorities = options.ca_file};
   }
   return *std::move(servers);
+}
+
+/// If the agent refuses the request and is too old, the error says so.
+void fetch_from_agent(Agents& agents, const http::ClientRequest& request, Duration timeout,
+                      const OnReply& done) {
+  const bool is_for_first = is_for_first_agent(request);
+  const std::size_t agent = is_for_first ? 0 : agents.current();
+  agents.fetch(agent, request, timeout, [&agents, agent, is_for_first, done](Reply reply) {
+    if (reply || !may_be_due_to_version(reply.error().status)) return done(std::move(reply));
+    agents.versions().check(
+        agent, [refusal = reply.error(), is_for_first, done](std::optional<Error> too_old) {
+          if (too_old && is_for_first) too_old->code = ErrorCode::not_allowed;
+          done(std::unexpected(too_old ? Refusal{*std::move(too_old), refusal.status} : refusal));
+        });
+  });
 }
 
 }  // namespace
@@ -212,7 +228,7 @@ AgentLink::Result<std::string> AgentLink::await_reply(const http::ClientRequest&
     inbox->filled.notify_all();
   };
   parts_->loop.post([&agents = parts_->agents, request, timeout, deliver] {
-    agents.fetch(is_for_first_agent(request) ? 0 : agents.current(), request, timeout, deliver);
+    fetch_from_agent(agents, request, timeout, deliver);
   });
   std::unique_lock lock(inbox->mutex);
   // The connection has the real timeout. This one matters only after an exception on the loop.

@@ -53,7 +53,8 @@ bool may_be_fault_of_agent(const http::ClientError& error) {
 Refusal refusal_of(const http::ClientError& error, const http::ServerAddress& server,
                    bool is_read) {
   return {error_of_failure(error, http::server_text(server), is_read), error.status,
-          error.is_unsent};
+          error.is_unsent,
+          api::answer_or_default<api::Error>(error.body).error.code == "unknown-path"};
 }
 
 }  // namespace
@@ -95,7 +96,18 @@ http::ServerAddress Agents::server(std::size_t agent) const {
   return address;
 }
 
+OwnCluster::Attempt Agents::prepare(http::ClientRequest& request, std::size_t agent) {
+  OwnCluster::Attempt attempt = cluster_.prepare(request, server(agent));
+  if (versions_.is_supported(agent)) return attempt;
+  request.objection = [this, agent, judge = std::move(request.objection)](const auto& head) {
+    if (!head.cluster.empty()) versions_.on_supported(agent);
+    return judge(head);
+  };
+  return attempt;
+}
+
 void Agents::on_failure(std::size_t agent, ErrorCode code) {
+  if (code == ErrorCode::unreachable) versions_.on_unreachable(agent);
   if (!election::AgentChoice::is_fault_of_agent(code)) return;
   list_->on_failure(agent);
   choice_.on_failure(agent, code, cluster_.is_gone() ? 0 : list_->next(agent),
@@ -134,6 +146,11 @@ void Agents::send_probes() {
   const auto request =
       read_request("rollcall.probe", Consistency::linearizable, AgentChoice::probe_timeout);
   for (const AgentChoice::Probe& probe : probes) {
+    // An agent that is too old would pass the probe. It gets one again once it is upgraded.
+    if (versions_.is_refused(probe.agent)) {
+      versions_.check(probe.agent, [](const std::optional<Error>&) {});
+      continue;
+    }
     fetch(probe.agent, encode(api::get_group, request), request.timeout,
           [this, probe](const Reply& reply) {
             if (!reply && AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
@@ -192,7 +209,7 @@ bool Channel::authorise(std::size_t agent, http::ClientRequest& request, const O
 
 void Channel::fetch(std::size_t agent, http::ClientRequest request, Duration timeout,
                     OnReply done) {
-  const OwnCluster::Attempt attempt = agents_.cluster().prepare(request, agents_.server(agent));
+  const OwnCluster::Attempt attempt = agents_.prepare(request, agent);
   const auto on_error = [this, agent, done, attempt,
                          is_read = request.method == "GET"](const http::ClientError& error) {
     agents_.cluster().on_failure(attempt);
@@ -219,7 +236,7 @@ void Channel::follow(std::size_t agent, std::string target,
 
 void Channel::follow(std::size_t agent, http::ClientRequest request,
                      const http::FollowTimeouts& timeouts, Reader reader) {
-  const OwnCluster::Attempt attempt = agents_.cluster().prepare(request, agents_.server(agent));
+  const OwnCluster::Attempt attempt = agents_.prepare(request, agent);
   const auto on_error = [this, agent, attempt,
                          on_end = reader.on_end](const http::ClientError& error) {
     agents_.cluster().on_failure(attempt);

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "client/agent_versions.hpp"
 #include "client/api/types/status.hpp"
 #include "client/election/agent_choice.hpp"
 #include "client/own_cluster.hpp"
@@ -23,6 +24,8 @@ struct Refusal {
   /// Of the agent's answer; 0 if none came.
   unsigned status = 0;
   bool is_unsent = false;
+  /// An agent has answered that it lacks the operation.
+  bool is_unknown_path = false;
 };
 /// The body of a 2xx answer.
 using Reply = std::expected<std::string, Refusal>;
@@ -63,6 +66,9 @@ class Agents {
   [[nodiscard]] std::size_t current() const { return choice_.current(); }
   [[nodiscard]] http::ServerAddress server(std::size_t agent) const;
   [[nodiscard]] OwnCluster& cluster() { return cluster_; }
+  [[nodiscard]] AgentVersions& versions() { return versions_; }
+  /// Gives the request its header, and has its answer judged.
+  OwnCluster::Attempt prepare(http::ClientRequest& request, std::size_t agent);
   /// Moves on to the next agent, if another might do better.
   void on_failure(std::size_t agent, ErrorCode code);
   /// Moves to another agent, but only if that one has a majority.
@@ -82,6 +88,7 @@ class Agents {
   Config config_;
   std::shared_ptr<io::ServerList> list_;
   OwnCluster cluster_{list_};
+  AgentVersions versions_{*this};
   std::function<void()> on_working_;
   election::AgentChoice choice_;
   std::string latest_token_;

@@ -5,12 +5,14 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "client/too_old.hpp"
 
 namespace rollcall::client {
 namespace {
 
 /// While other agents are left to try. It allows for one lost SYN.
 constexpr Duration failover_connect_timeout = std::chrono::seconds(2);
+constexpr std::chrono::seconds version_timeout{2};
 
 bool is_about_group(const http::ClientRequest& request) {
   return request.target.starts_with("/v1/groups/");
@@ -29,6 +31,16 @@ Duration connect_timeout_of(const io::ServerList& list, std::size_t tried, bool 
   // Before the first attempt, a name's addresses may not be known yet.
   const bool is_last = is_for_first || (tried > 1 && tried >= list.distinct_count());
   return is_last ? Duration::zero() : failover_connect_timeout;
+}
+
+/// The agent has done nothing, so another one may get the request.
+http::ClientError too_old_error(const http::ServerAddress& server, std::string_view version) {
+  const std::string text = too_old_text(server, version);
+  return {.code = http::ClientErrorCode::bad_status,
+          .message = text,
+          .status = 400,
+          .body = api::to_json(api::Error{.error = {.code = "too-old", .message = text}}),
+          .is_unsent = true};
 }
 
 }  // namespace
@@ -64,6 +76,27 @@ Client::Result<std::string> body_of(Client::Result<http::ClientResponse> respons
                                            .body = std::move(response->body)});
 }
 
+void Client::check_version(http::ClientRequest& request, const http::ServerAddress& server,
+                           Lifetime lifetime) const {
+  request.objection = [this, &request, server, lifetime, judge = std::move(request.objection)](
+                          const http::ClientResponse& head) -> std::optional<http::ClientError> {
+    if (auto error = judge(head)) return error;
+    const bool matters =
+        may_be_due_to_version(head.status) || (head.status == 200 && lifetime == Lifetime::watch);
+    if (!matters || !head.cluster.empty() || routing_->supported == server.listed.index) {
+      return std::nullopt;
+    }
+    auto question = encode(api::get_status, {.stop = request.stop});
+    question.token = request.token;
+    const auto status = body_of(http::fetch(server, question, version_timeout));
+    if (!status) return std::nullopt;
+    const std::string version = api::answer_or_default<api::Status>(*status).version;
+    if (is_too_old(version)) return too_old_error(server, version);
+    routing_->supported = server.listed.index;
+    return std::nullopt;
+  };
+}
+
 template <class T, class Send, class MayRepeat>
 Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const Send& send,
                                              const MayRepeat& may_repeat) const {
@@ -92,7 +125,7 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
     if (error.code == http::ClientErrorCode::timeout) routing_->start = index;
     const bool was_sent = token && !error.is_unsent;
     if (was_sent && !may_repeat(error)) return result;
-    if (was_sent) earlier = error;
+    if (was_sent || error.status != 0) earlier = error;
     if (tried >= list.distinct_count()) return std::unexpected(earlier.value_or(error));
   }
 }
@@ -106,6 +139,8 @@ Client::Result<http::StreamEnd> Client::follow(http::ClientRequest request,
     if (callbacks.opened) callbacks.opened();
   };
   const auto send = [&](const http::ServerAddress& server) {
+    check_version(request, server,
+                  timeouts.quick_silence.count() > 0 ? Lifetime::watch : Lifetime::request);
     auto end = http::follow(server, request, timeouts, {on_opened, callbacks.event});
     // An agent ends the watch of a group when it cannot serve it any more.
     if (end == http::StreamEnd::closed && is_about_group(request)) {
@@ -121,9 +156,13 @@ Client::Result<http::StreamEnd> Client::follow(http::ClientRequest request,
 
 Client::Result<std::string> Client::fetch(http::ClientRequest request,
                                           std::chrono::milliseconds timeout) const {
-  return at_first_reachable<std::string>(
-      request, [&](const auto& server) { return body_of(http::fetch(server, request, timeout)); },
-      [&](const http::ClientError& error) { return may_succeed_elsewhere(request, error); });
+  const auto send = [&](const http::ServerAddress& server) {
+    check_version(request, server, Lifetime::request);
+    return body_of(http::fetch(server, request, timeout));
+  };
+  return at_first_reachable<std::string>(request, send, [&](const http::ClientError& error) {
+    return may_succeed_elsewhere(request, error);
+  });
 }
 
 Client::Result<std::optional<api::QueryEnd>> Client::follow_query(

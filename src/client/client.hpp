@@ -5,8 +5,10 @@
 #include <atomic>
 #include <chrono>
 #include <concepts>
+#include <cstdint>
 #include <expected>
 #include <functional>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <span>
@@ -95,11 +97,12 @@ std::optional<AnswerOf<T>> decode(std::string body) {
 std::expected<std::string, http::ClientError> body_of(
     std::expected<http::ClientResponse, http::ClientError> response);
 
-/// For commands that make a few requests and need no thread. Works with agents of any version:
-/// fields that an answer lacks have their defaults.
+/// For commands that make a few requests and need no thread. Fields that an answer lacks have
+/// their defaults.
 ///
 /// Errors:  as http::fetch(); bad_status for a status other than 2xx, with a body that
 ///          api::from_answer<api::Error>() reads; not_http for an answer that is not JSON.
+///          A watch or a refused request at an agent that is too old has the code "too-old".
 /// Threads: any; every call waits, and has a connection of its own.
 class Client {
  public:
@@ -114,6 +117,8 @@ class Client {
     /// Where requests begin, so that only one of them waits for a silent server.
     std::atomic<std::size_t> start = 0;
     OwnCluster cluster{list};
+    /// The latest server that was not too old, so that it is not asked again.
+    std::atomic<std::size_t> supported = std::numeric_limits<std::size_t>::max();
   };
 
   explicit Client(http::ServerAddress server, std::string token = {})
@@ -157,10 +162,15 @@ class Client {
       const OnAnswer& on_answer) const;
 
  private:
+  enum class Lifetime : std::uint8_t { request, watch };
+
   /// The body of a 2xx answer.
   [[nodiscard]] Result<std::string> fetch(http::ClientRequest request,
                                           std::chrono::milliseconds timeout) const;
   static http::ClientError not_json();
+  /// Makes the request fail if its answer is a refusal or a watch, and the server is too old.
+  void check_version(http::ClientRequest& request, const http::ServerAddress& server,
+                     Lifetime lifetime) const;
 
   /// `may_repeat` says whether another server may get a request that has failed with that error.
   template <class T, class Send, class MayRepeat>

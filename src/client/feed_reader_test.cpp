@@ -55,7 +55,9 @@ TEST(FeedReaderTest, WholeStatesReplaceEachOtherSoThatASlowCallbackKeepsItsStrea
   std::atomic<int> sent = 0;
   const auto agent = http::Server::bind("127.0.0.1:0", {}).value();
   agent->start([&](const http::Request& request, const http::Responder& responder) {
-    if (request.raw_path == "/v1/watches") return responder.respond(http::json_response(404, "{}"));
+    if (!request.raw_path.ends_with("/watch")) {
+      return responder.respond(http::json_response(404, "{}"));
+    }
     ++streams;
     responder.stream(std::make_unique<LargeStates>(sent));
   });

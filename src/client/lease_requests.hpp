@@ -34,7 +34,7 @@ inline Request<GroupMemberSpec> join_request(const std::string& group,
   return request;
 }
 
-/// Without an incarnation, this and the next have no parameter that an older agent would refuse.
+/// Without an incarnation, this and the next apply to whichever entry has the id.
 inline Request<> renewal_request(const LeaseHolder& holder, Duration timeout) {
   Request<> request = agreed_request({holder.group, holder.id}, timeout);
   if (holder.incarnation == 0) return request;

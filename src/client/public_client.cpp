@@ -178,9 +178,6 @@ std::expected<void, Error> Client::wait_until_ready(std::chrono::nanoseconds tim
   io::poll_until(link.closing(), timeout, [&] {
     ready = without_value(
         link.call_once(api::get_readiness, {.query = {{"for", "serving"}}, .timeout = each}));
-    if (!ready && ready.error().field == "for") {  // an older agent
-      ready = without_value(link.call_once(api::get_readiness, {.timeout = each}));
-    }
     // This also tries the token.
     if (ready) ready = without_value(link.call_once(api::list_services, {.timeout = each}));
     return ready || (ready.error().code != ErrorCode::not_ready &&

@@ -27,10 +27,10 @@ class OneView final : public http::StreamSource {
   std::string view_;
 };
 
-/// An agent of an earlier release, which answers from its copy unless the reader is ahead of it.
-class OlderAgentTest : public testing::Test {
+/// An agent that answers from its copy unless the reader is ahead of it.
+class LaggingAgentTest : public testing::Test {
  protected:
-  OlderAgentTest() { agent_->start(std::bind_front(&OlderAgentTest::serve, this)); }
+  LaggingAgentTest() { agent_->start(std::bind_front(&LaggingAgentTest::serve, this)); }
 
   void serve(const http::Request& request, const http::Responder& responder) {
     if (request.method == "PUT") {
@@ -54,7 +54,7 @@ class OlderAgentTest : public testing::Test {
   std::shared_ptr<http::Server> agent_ = http::Server::bind("127.0.0.1:0", {}).value();
 };
 
-TEST_F(OlderAgentTest, AWatchSkipsAReplayButFollowsANewLog) {
+TEST_F(LaggingAgentTest, AWatchSkipsAReplayButFollowsANewLog) {
   auto program = rollcall::Client::create({.http = agent_->address()}).value();
   std::mutex mutex;
   std::vector<std::uint64_t> views;
@@ -87,7 +87,7 @@ TEST(AbsentAgentTest, AServingThatWaitsStillRefusesBadFields) {
   EXPECT_EQ(outcome({.name = "web", .check = {CheckType::command, "true"}}), "check.type");
 }
 
-TEST_F(OlderAgentTest, AWriteToAnAgentThatStopsHasAnUnknownOutcome) {
+TEST_F(LaggingAgentTest, AWriteToAnAgentThatStopsHasAnUnknownOutcome) {
   auto program = rollcall::Client::create(
                      {.http = agent_->address(), .timeout = std::chrono::milliseconds(100)})
                      .value();

@@ -15,7 +15,6 @@
 namespace rollcall::client {
 
 /// Carries the batches of a lease::Scheduler to an agent, with kept connections for each lane.
-/// An agent before version 0.3 gets the calls of a batch one by one.
 class RemoteLeases final : public lease::Backend {
  public:
   /// `on_witness`: an agent has begun to watch this process, and learns its leases as they renew.
@@ -23,7 +22,7 @@ class RemoteLeases final : public lease::Backend {
 
   void send(lease::Lane lane, lease::Batch batch, lease::OnAnswers done) override;
   Subscription follow(const std::string& group, const std::string& id, OnNews on_news) override;
-  [[nodiscard]] std::size_t calls_max() const override;
+  [[nodiscard]] std::size_t calls_max() const override { return api::LeaseCalls::calls_max; }
   [[nodiscard]] std::size_t attempts_max() const override { return agents_.count(); }
   [[nodiscard]] std::string why_unwatched() const override { return why_unwatched_; }
   /// The current agent works, so renewals and releases do not wait for one that was given up.
@@ -51,9 +50,7 @@ class RemoteLeases final : public lease::Backend {
   void on_answers(const ExchangePtr& exchange, const api::LeaseAnswers& told);
   void on_offer_taken(const ExchangePtr& exchange);
   void on_refusal(const ExchangePtr& exchange, const Refusal& refusal);
-  void send_next_singly(const ExchangePtr& exchange);
   [[nodiscard]] Duration wait_for(const Exchange& exchange) const;
-  [[nodiscard]] bool is_older(std::size_t agent) const;
   WitnessLink& witness_at(std::size_t agent);
   LaneChannels& channels_of(lease::Lane lane) {
     return channels_.at(static_cast<std::size_t>(lane));
@@ -63,10 +60,8 @@ class RemoteLeases final : public lease::Backend {
   Watches& watches_;
   std::function<void()> on_witness_;
   std::deque<LaneChannels> channels_;
-  std::vector<ExchangePtr::weak_type> movable_;  // renewals and releases, which may be repeated
-  // For each agent.
-  std::map<std::size_t, WitnessLink> witnesses_;
-  std::map<std::size_t, Instant> older_until_;
+  std::vector<ExchangePtr::weak_type> movable_;   // renewals and releases, which may be repeated
+  std::map<std::size_t, WitnessLink> witnesses_;  // by agent
   std::string why_unwatched_;
 };
 

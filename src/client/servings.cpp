@@ -274,11 +274,13 @@ void Servings::connect() {
   using Use = http::ClientConnection::Use;
   if (!requests_) requests_ = std::make_unique<Channel>(agents_, Use::reserved);
   const auto on_end = [this, number = stream_number_](const std::optional<Refusal>& refusal) {
-    if (number == stream_number_) on_stream_end(refusal);
+    if (number != stream_number_) return;
+    refusal && refusal->is_unknown_path ? refuse_old_agent() : on_stream_end(refusal);
   };
   const auto on_event = [this, number = stream_number_](const http::StreamEvent& event) {
     if (number != stream_number_ || event.type != "serving") return;
     holder_ = api::answer_or_default<api::Holder>(event.data);
+    if (!holder_.takes_reported) return refuse_old_agent();
     schedule_.on_connected();
     alarm_.ring_within({});
   };
@@ -289,6 +291,13 @@ void Servings::connect() {
                   {.method = std::string(api::open_serving.method),
                    .target = std::string(api::open_serving.pattern)},
                   timeouts, {.on_event = on_event, .on_end = on_end});
+}
+
+void Servings::refuse_old_agent() {
+  agents_.versions().refuse(0, [this, number = stream_number_](Error error) {
+    error.code = ErrorCode::not_allowed;  // no other agent can take the services
+    if (number == stream_number_) on_stream_end(Refusal{std::move(error)});
+  });
 }
 
 void Servings::drop_stream() {
@@ -314,12 +323,7 @@ void Servings::on_moved(Key key) {
 
 void Servings::on_stream_end(const std::optional<Refusal>& refusal) {
   if (refusal) {
-    const Error too_old{ErrorCode::not_allowed,
-                        "the agent cannot end a service with its process, because it is older than "
-                        "version 0.3; upgrade it, or use register_service with a check"};
-    for (const auto& [key, ticket] : held_) {
-      ticket->on_error(refusal->status == 404 ? too_old : refusal->error);
-    }
+    for (const auto& [key, ticket] : held_) ticket->on_error(refusal->error);
   }
   schedule_.on_disconnected(io::current_instant());
   alarm_.ring_within({});
@@ -329,9 +333,7 @@ void Servings::on_stream_end(const std::optional<Refusal>& refusal) {
 void Servings::send(const ServingSchedule::Step& step) {
   const std::vector<std::string> path{holder_.holder, std::to_string(step.key)};
   const auto definition = [&] {
-    auto served = held_.at(step.key)->with_health(&ServedHealth::definition, io::current_instant());
-    served.reported = served.reported && holder_.takes_reported;
-    return served;
+    return held_.at(step.key)->with_health(&ServedHealth::definition, io::current_instant());
   };
   auto request = step.action == ServingSchedule::Action::release
                      ? encode(api::release_service, {.path = path})

@@ -55,6 +55,7 @@ class Servings {
   void remove(Key key, const TicketPtr& ticket);
   void advance();
   void connect();
+  void refuse_old_agent();
   void drop_stream();
   void replace_stream();
   void on_moved(Key key);

@@ -77,7 +77,7 @@ void Watches::stop(const ReaderPtr& reader) {
   const std::uint64_t key = std::exchange(readers_.at(reader), 0);
   if (runs_.erase(key) == 0) return;
   if (to_add_.erase(key) == 0 && stream_) to_remove_.push_back(key);
-  if (runs_.empty()) can_share_ = true;  // the agent may be upgraded meanwhile
+  if (runs_.empty()) can_share_ = true;  // the next stream may have more luck
   synchronise_alarm_.ring_within({});
 }
 
@@ -173,14 +173,24 @@ void Watches::open_stream() {
 void Watches::close_stream() {
   stream_.reset();
   stream_id_.clear();
+  ++stream_number_;
   to_remove_.clear();
   is_changing_ = false;
 }
 
+void Watches::check_agent(std::function<void()> then) {
+  agents_.versions().check(agent_, [this, number = stream_number_,
+                                    then = std::move(then)](const std::optional<Error>& too_old) {
+    if (number == stream_number_) too_old ? end_all_runs(too_old) : then();
+  });
+}
+
 void Watches::on_stream_event(const http::StreamEvent& event) {
   if (event.type == "stream") {
-    stream_id_ = api::answer_or_default<api::WatchStream>(event.data).id;
-    return synchronise();
+    return check_agent([this, id = api::answer_or_default<api::WatchStream>(event.data).id] {
+      stream_id_ = id;
+      synchronise();
+    });
   }
   if (event.type == "stale") return agents_.on_stale();
   if (event.type != "watch") return on_event(marked_key_, event);
@@ -191,9 +201,15 @@ void Watches::on_stream_event(const http::StreamEvent& event) {
 }
 
 void Watches::on_stream_failure(const std::optional<Refusal>& refusal) {
-  const bool is_unknown = refusal && refusal->status == 404;
-  end_all_runs(is_unknown ? std::nullopt : error_in(refusal));
-  can_share_ = !is_unknown;
+  if (!refusal || refusal->status != 404) {
+    end_all_runs(error_in(refusal));
+    can_share_ = true;
+    return;
+  }
+  check_agent([this] {
+    end_all_runs(std::nullopt);
+    can_share_ = false;
+  });
 }
 
 void Watches::send_changes() {

@@ -13,8 +13,8 @@
 
 namespace rollcall::client {
 
-/// All watches of a client, on one stream. Each gets a connection of its own where that is not
-/// possible: at an older agent, or behind a load balancer that sends each connection elsewhere.
+/// All watches of a client, on one stream. Behind a load balancer that sends each connection
+/// elsewhere, each gets a connection of its own.
 ///
 /// Threads: the event loop's.
 class Watches {
@@ -63,6 +63,8 @@ class Watches {
   void synchronise();
   void open_stream();
   void close_stream();
+  /// Ends all runs if their agent is too old. Otherwise calls `then`, unless the stream has closed.
+  void check_agent(std::function<void()> then);
   void on_stream_event(const http::StreamEvent& event);
   void on_stream_failure(const std::optional<Refusal>& refusal);
   void send_changes();
@@ -81,7 +83,8 @@ class Watches {
 
   std::size_t agent_ = 0;  // of all runs
   std::unique_ptr<Channel> stream_;
-  std::string stream_id_;  // empty until the stream is open
+  std::string stream_id_;            // empty until the stream is open
+  std::uint64_t stream_number_ = 0;  // rises when it closes
   std::uint64_t marked_key_ = 0;
   std::set<std::uint64_t> to_add_;
   std::vector<std::uint64_t> to_remove_;

@@ -65,11 +65,6 @@ class ClientTest(unittest.TestCase):
         self.proxy.refused = {b"GET /v1/watches": 503}
         self.expect_handover(ttl=4)
 
-    def test_an_agent_without_the_shared_paths_serves_leases_and_watches(self):
-        self.proxy.refused = {b" /v1/watches": 404, b" /v1/leases": 404}
-        self.expect_handover(ttl=HOUR)
-        self.expect_watches_to_work(3)
-
     def test_watches_work_if_their_changes_reach_another_agent(self):
         self.proxy.refused = {b"PATCH /v1/watches": 404}
         self.expect_watches_to_work(3)

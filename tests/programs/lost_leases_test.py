@@ -8,7 +8,6 @@ import subprocess
 import sys
 import unittest
 
-import rollcall
 from proxy import Proxy
 from rig import PATIENCE, PROGRAM, Rig, eventually
 
@@ -116,22 +115,4 @@ class LapseTest(unittest.TestCase):
             machine.start()
 
             machine.agent.says("lease-lost group=clicks id=job reason=not-renewed")
-            self.assertEqual(machine.ask("GET", "/v1/groups/clicks")[1]["members"][0]["since"], 1)
-
-    def test_an_agent_of_0_3_renews_the_lease_without_hearing_of_the_lapse(self):
-        machine, = self.enterContext(Rig()).cluster(1)
-        proxy = self.enterContext(Proxy(machine.http))
-        proxy.refused[b'"lapsed"'] = 400
-        proxy.refusal_body = (b'{"error":{"code":"invalid-value","message":"unknown field",'
-                              b'"field":"calls[0].lapsed"}}')
-        with (rollcall.Client(proxy.http, token=machine.token) as client,
-              client.shards("clicks", 4, id="job", ttl=5) as worker):
-            eventually(lambda: worker.take(1) and len(worker.held()) == 4)
-            machine.stop(signal.SIGKILL)
-            eventually(lambda: any(event.type == "lost" for event in worker.take(1)))
-
-            machine.start()
-
-            eventually(lambda: worker.take(1) and len(worker.held()) == 4)
-            self.assertIn(b'"lapsed"', b"".join(proxy.requests))
             self.assertEqual(machine.ask("GET", "/v1/groups/clicks")[1]["members"][0]["since"], 1)

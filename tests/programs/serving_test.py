@@ -272,7 +272,6 @@ class Calls(Case):
             eventually(lambda: self.listed()[serving.id]["health"] == "critical")
 
     def test_has_no_gap_when_the_agent_disowns_its_stream(self):
-        """An agent of 0.3 does so after each change of a limited token."""
         proxy = self.enterContext(Proxy(self.machine.http))
         client = self.enterContext(
             rollcall.Client(proxy.http, token=self.machine.token, timeout=PATIENCE))
@@ -290,13 +289,6 @@ class Calls(Case):
                 self.addCleanup(entered.result().__exit__)
             self.assertEqual(list(meanwhile), [self.service_id])
         eventually(lambda: list(self.listed()) == [second.id])
-
-    def test_an_older_agent_is_named_as_the_reason(self):
-        proxy = self.enterContext(Proxy(self.machine.http))
-        proxy.refused[b"/v1/self/serving"] = 404
-        with rollcall.Client(proxy.http, token=self.machine.token, timeout=PATIENCE) as client:
-            self.assertRaisesRegex(rollcall.NotAllowed, "older than version 0.3",
-                                   client.serving(self.name).__enter__)
 
 
 class Restarts(Case):

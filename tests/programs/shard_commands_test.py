@@ -1,28 +1,11 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """The operator's commands for groups with shards."""
-import http.server
 import json
-import threading
 import unittest
 
 import rollcall
-from rig import PATIENCE, PROGRAM, Rig, eventually
-
-
-class OlderAgent(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        body = b'{"error": {"code": "unknown-path", "message": "there is nothing here"}}'
-        self.send_response(404)
-        self.send_header("Content-Type", "application/json")
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    do_POST = do_DELETE = do_GET
-
-    def log_message(self, *_):
-        pass
+from rig import PROGRAM, Rig, eventually
 
 
 class ShardCommandsTest(unittest.TestCase):
@@ -159,27 +142,3 @@ class ShardCommandsTest(unittest.TestCase):
         self.assertIn("either a key or --shard", self.group_command("owner", status=2))
         self.group_command("owner", "key", "--shard", 1, status=2)
         self.machine.command("group", "shards", "--each", status=2)
-
-    def test_an_older_agent_is_named_as_the_reason(self):
-        with http.server.HTTPServer(("127.0.0.1", 0), OlderAgent) as agent:
-            threading.Thread(target=agent.serve_forever, args=(0.01,), daemon=True).start()
-            for words in (["shards"], ["owner", "key"], ["drain", "w1"], ["resume", "w1"]):
-                self.assertIn("this agent's version has no shards", self.group_command(
-                    *words, "--http", f"127.0.0.1:{agent.server_port}", status=1))
-            with rollcall.Client(f"127.0.0.1:{agent.server_port}") as client:
-                self.assertRaisesRegex(rollcall.Error, "upgrade it if it is older",
-                                       client.shard_map, "billing")
-            agent.shutdown()
-
-    def test_a_worker_gives_up_only_if_all_its_agents_are_older(self):
-        def work_through(*agents):
-            with rollcall.Client(agents, token=self.machine.token) as client:
-                with client.shards("invoices", 4) as worker:
-                    return [event.type for event in worker.take(PATIENCE)]
-
-        with http.server.ThreadingHTTPServer(("127.0.0.1", 0), OlderAgent) as agent:
-            threading.Thread(target=agent.serve_forever, args=(0.01,), daemon=True).start()
-            older = f"127.0.0.1:{agent.server_port}"
-            self.assertEqual(work_through(older, self.machine.http), ["gained"] * 4)
-            self.assertRaisesRegex(rollcall.NotAllowed, "agent is older", work_through, older)
-            agent.shutdown()

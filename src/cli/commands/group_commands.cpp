@@ -36,7 +36,6 @@ struct ReadOptions {
   bool has_problems_first = false;
   std::optional<std::uint64_t> limit;
 
-  /// Has only what was asked for, because an older agent refuses the filters.
   [[nodiscard]] client::Parameters query() const {
     client::Parameters query;
     if (stored || linearizable) {

@@ -34,23 +34,11 @@ struct ShardCommandOptions {
   bool linearizable = false;
 };
 
-/// Like ask(), but explains the answer of an agent that lacks the operation.
-template <class T, class Body>
-terminal::Outcome<client::AnswerOf<T>> ask_about_shards(const AgentOptions& agent,
-                                                        const std::string& what,
-                                                        const api::Operation<T, Body>& operation,
-                                                        const client::Request<Body>& request = {}) {
-  auto answer = ask(agent, what, operation, request);
-  if (answer || answer.error().agent_code != "unknown-path") return answer;
-  return terminal::refused(what, "this agent's version has no shards", "upgrade all members");
-}
-
 terminal::Outcome<client::Answer<ShardMap>> read_shard_map(const ShardCommandOptions& options,
                                                            const std::string& what) {
   client::Parameters query;
   if (options.linearizable) query.emplace_back("consistency", "linearizable");
-  auto map = ask_about_shards(options.agent, what, api::get_shards,
-                              {.path = {options.group}, .query = query});
+  auto map = ask(options.agent, what, api::get_shards, {.path = {options.group}, .query = query});
   if (map && map->stale_for && !options.agent.json) {
     tell_staleness(api::Freshness{.stale_ms = api::Staleness{.age = *map->stale_for}}, what);
   }
@@ -60,11 +48,10 @@ terminal::Outcome<client::Answer<ShardMap>> read_shard_map(const ShardCommandOpt
 terminal::Outcome<terminal::ExitCode> run_group_shards(const ShardCommandOptions& options) {
   const std::string what = "group shards";
   if (options.group.empty()) {
-    return present(options.agent, ask_about_shards(options.agent, what, api::list_shards),
-                   [](const auto& list) {
-                     std::cout << shard_groups_text(list, terminal::stdout_colours());
-                     tell_staleness(list.freshness, "group shards");
-                   });
+    return present(options.agent, ask(options.agent, what, api::list_shards), [](const auto& list) {
+      std::cout << shard_groups_text(list, terminal::stdout_colours());
+      tell_staleness(list.freshness, "group shards");
+    });
   }
   return present(options.agent, read_shard_map(options, what), [&options](const ShardMap& map) {
     std::cout << (options.lists_each ? shards_text(map, map.shards, terminal::stdout_colours())
@@ -211,8 +198,8 @@ terminal::Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOpti
 
 terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& options) {
   const std::string what = "group drain";
-  const auto answer = ask_about_shards(options.agent, what, api::drain_worker,
-                                       {.path = {options.group, options.id}});
+  const auto answer =
+      ask(options.agent, what, api::drain_worker, {.path = {options.group, options.id}});
   if (!answer) return std::unexpected(answer.error());
   const auto present_departure = [&]() -> terminal::Outcome<terminal::ExitCode> {
     if (const auto released = expect_release(options, what, answer->view); !released) {
@@ -253,8 +240,8 @@ terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& optio
 
 terminal::Outcome<terminal::ExitCode> run_group_resume(ShardCommandOptions& options) {
   const std::string what = "group resume";
-  const auto answer = ask_about_shards(options.agent, what, api::resume_worker,
-                                       {.path = {options.group, options.id}});
+  const auto answer =
+      ask(options.agent, what, api::resume_worker, {.path = {options.group, options.id}});
   if (answer && !answer->changed) {  // it was active already, or is condemned
     options.linearizable = true;
     const auto map = read_shard_map(options, what);

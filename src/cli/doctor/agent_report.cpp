@@ -67,8 +67,7 @@ AgentFacts facts_in(const api::Status& status, const api::Config& config,
   return facts;
 }
 
-/// It waits a moment: a new leader needs that to hear all voters. An older agent does not know the
-/// question.
+/// It waits a moment: a new leader needs that to hear all voters.
 std::string why_not_to_restart(const AgentOptions& options) {
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
   for (;;) {

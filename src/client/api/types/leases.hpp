@@ -55,7 +55,7 @@ struct LeaseCall {
   std::string claim = {};
   bool watch = false;
   std::vector<HeldShard> shards = {};
-  bool lapsed = false;
+  std::optional<bool> lapsed = {};
   std::string ticket = {};
   std::vector<HeldShard> released = {};
   bool drain = false;

@@ -31,7 +31,7 @@ inline constexpr bool is_sparse<ServedService> = true;
 struct Holder {
   std::string holder = {};
   std::string id = {};
-  /// Only without an id: the agent accepts ServedService::reported. Older ones refuse that field.
+  /// Only without an id: the agent accepts ServedService::reported. One that does not is too old.
   bool takes_reported = false;
 };
 BOOST_DESCRIBE_STRUCT(Holder, (), (holder, id, takes_reported));

@@ -69,7 +69,7 @@ void add_to_batch(lease::Batch& batch, api::LeaseCall&& given) {
   added.request = {.action = api::plain_action(given.action),
                    .incarnation = given.incarnation,
                    .shards = std::move(given.shards),
-                   .has_lapsed = given.lapsed};
+                   .has_lapsed = given.lapsed.value_or(false)};
   added.group = std::move(given.group);
   if (given.member) added.member = *std::move(given.member);
   added.member.id = std::move(given.id);

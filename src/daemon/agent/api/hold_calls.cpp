@@ -39,7 +39,7 @@ std::expected<AcceptedHold, Error> accept_hold(api::LeaseCall given) {
                                 .released = std::move(given.released),
                                 .wants_drain = given.drain,
                                 .is_end = given.end,
-                                .has_lapsed = given.lapsed,
+                                .has_lapsed = given.lapsed.value_or(false),
                                 .wants_witness = given.watch};
   request.member.id = std::move(given.id);
   auto call = election::HoldCall::of(std::move(request));
