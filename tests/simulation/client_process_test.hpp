@@ -14,10 +14,9 @@ namespace rollcall::sim::agreement {
 /// does. Between two calls of step() it hears and sends nothing.
 class ClientProcess {
  public:
-  ClientProcess(LogScript& script, std::vector<std::size_t> agents, std::uint64_t seed,
-                ClientStream::Content content = ClientStream::Content::positions)
+  ClientProcess(LogScript& script, std::vector<std::size_t> agents, std::uint64_t seed)
       : link(script, std::move(agents), seed),
-        stream(link, content, ~seed) {}
+        stream(link, ~seed) {}
   ClientProcess(const ClientProcess&) = delete;
   ClientProcess& operator=(const ClientProcess&) = delete;
 

@@ -15,16 +15,9 @@ namespace rollcall::sim::agreement {
 /// when the agent ends it, and where it goes next. It reconnects without a backoff.
 class ClientStream {
  public:
-  using OnNews = std::function<void(const election::News&)>;
-  enum class Content : std::uint8_t {
-    positions,
-    views  // as from an older agent
-  };
+  using OnNews = std::function<void(const election::Position&)>;
 
-  ClientStream(ClientLink& link, Content content, std::uint64_t seed)
-      : link_(link),
-        content_(content),
-        prng_(seed) {}
+  ClientStream(ClientLink& link, std::uint64_t seed) : link_(link), prng_(seed) {}
 
   Subscription follow(registry::MemberName name, OnNews on_news) {
     const auto reader = std::make_shared<Reader>(Reader{std::move(name), std::move(on_news)});
@@ -74,7 +67,6 @@ class ClientStream {
     registry::MemberName name;
     OnNews on_news;
     std::optional<election::PositionFilter> filter = {};
-    std::uint64_t view = 0;
   };
 
   [[nodiscard]] WholeCluster& world() const { return link_.world; }
@@ -132,34 +124,15 @@ class ClientStream {
     readers_.remove_if([](const auto& weak) { return weak.expired(); });
     for (const auto& weak : readers_) {
       const auto reader = weak.lock();
-      const bool is_new = is_first || !reader->filter;
-      if (is_new) reader->filter.emplace(reader->name);
-      if (content_ == Content::views) {
-        deliver_views(*reader, log.registry(), is_new);
-      } else if (const auto position = reader->filter->next(readable_copy(log))) {
-        if (!is_lost()) reader->on_news(*position);
-      }
-    }
-  }
-
-  void deliver_views(Reader& reader, const registry::Registry& copy, bool is_new) {
-    const registry::MemberName& name = reader.name;
-    const registry::Group* const group = copy.find(name.group);
-    const std::uint64_t seen = std::exchange(reader.view, group == nullptr ? 0 : group->number());
-    if (seen == reader.view && !is_new) return;
-    const auto deltas = copy.deltas_since(name.group, seen);
-    if (is_new || !deltas) return reader.on_news(election::Position());
-    for (const registry::ViewDelta& delta : *deltas) {
-      const bool has_left = std::ranges::count(delta.left, name.id, &registry::Departure::id) > 0;
-      if (!is_lost())
-        reader.on_news(election::Change{delta.number, delta.leader == name.id, has_left});
+      if (is_first || !reader->filter) reader->filter.emplace(reader->name);
+      const auto position = reader->filter->next(readable_copy(log));
+      if (position && !is_lost()) reader->on_news(*position);
     }
   }
 
   bool is_lost() { return link_.faults.stream == ClientFaults::Stream::lossy && prng_.chance(0.5); }
 
   ClientLink& link_;
-  Content content_;
   Prng prng_;
   std::list<std::weak_ptr<Reader>> readers_;
   std::optional<Connection> connection_;

@@ -68,7 +68,6 @@ class DrainSwarm {
                                      .number = programs_.size(),
                                      .ttl = ttl_,
                                      .seed = prng_.next(),
-                                     .follows_position = prng_.chance(0.7),
                                      .terms = {.limit = limit_}}},
                          .slot = slot});
   }

@@ -19,7 +19,6 @@ class ElectionSwarm {
  public:
   explicit ElectionSwarm(std::uint64_t seed)
       : prng_(seed),
-        follows_position_(seed % 2 == 0),
         script_({.seed = seed, .voter_replace_after = 1h, .drift_ppm_max = 10'000}) {}
 
   /// Returns what went wrong, or nothing.
@@ -78,8 +77,7 @@ class ElectionSwarm {
                                          .number = all_.size(),
                                          .ttl = ttl_,
                                          .is_id_unique = ids_ == Ids::unique,
-                                         .seed = prng_.next(),
-                                         .follows_position = follows_position_}}});
+                                         .seed = prng_.next()}}});
   }
 
   /// The next program in the slot meets the same faults.
@@ -234,7 +232,6 @@ class ElectionSwarm {
   }
 
   Prng prng_;
-  bool follows_position_;
   Duration ttl_ = one_of({1s, 4s, 10s});
   Ids ids_ = one_of({Ids::shared, Ids::own, Ids::unique});
   std::size_t agent_count_ = 1 + prng_.below(voter_count);

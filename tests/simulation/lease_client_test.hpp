@@ -24,17 +24,12 @@ class LeaseClient {
     Duration ttl = lease_time;
     bool is_id_unique = false;
     std::uint64_t seed = 0;
-    /// Otherwise it gets every view, as from an older agent.
-    bool follows_position = false;
     std::string group = std::string(leased_group);
     registry::Terms terms = {};
   };
 
   LeaseClient(LogScript& script, const Options& options)
-      : process_(std::make_unique<ClientProcess>(script, options.agents, options.seed,
-                                                 options.follows_position
-                                                     ? ClientStream::Content::positions
-                                                     : ClientStream::Content::views)),
+      : process_(std::make_unique<ClientProcess>(script, options.agents, options.seed)),
         candidacy_(process_->stand(
             candidate_of(options),
             options.is_id_unique ? "" : "claim-" + std::to_string(options.number))) {}

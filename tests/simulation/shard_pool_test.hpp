@@ -126,7 +126,6 @@ class ShardPool {
                                                      .ttl = options_.ttl,
                                                      .is_id_unique = id.empty(),
                                                      .seed = prng_.next(),
-                                                     .follows_position = true,
                                                      .group = std::string(group),
                                                      .terms = terms}},
                                          .has_shards = terms.shards > 0});

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "base/time.hpp"
@@ -49,9 +48,5 @@ using Answers = std::vector<Answer>;
 enum class Lane : std::uint8_t { renewals, releases, claims };
 inline constexpr std::array all_lanes = {Lane::renewals, Lane::releases, Lane::claims};
 inline constexpr std::size_t lane_count = all_lanes.size();
-
-/// A position with view 0 means that news may have been missed. An older agent sends every view of
-/// the group in place of positions.
-using News = std::variant<Position, Change>;
 
 }  // namespace rollcall::election

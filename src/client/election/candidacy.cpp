@@ -148,11 +148,4 @@ void Candidacy::on_answer(Action action, const Answer& answer, Instant now) {
   election_.on_answer(action, answer, now);
 }
 
-void Candidacy::on_news(const News& news, Instant now) {
-  if (const auto* const position = std::get_if<Position>(&news)) {
-    return election_.on_position(*position, now);
-  }
-  election_.on_change(std::get<Change>(news), now);
-}
-
 }  // namespace rollcall::election

@@ -76,7 +76,6 @@ class Candidacy {
   /// The call that is due in this lane, if there is one.
   std::optional<Call> take_call(Lane lane, Instant now);
   void on_answer(Action action, const Answer& answer, Instant now);
-  void on_news(const News& news, Instant now);
 
  private:
   [[nodiscard]] Instant next_request_at() const;

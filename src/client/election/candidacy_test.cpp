@@ -32,7 +32,7 @@ class CandidacyTest : public testing::Test {
   void remove() {
     position_.incarnation = 0;
     ++position_.view;
-    candidacy_->on_news(position_, now_);
+    candidacy_->election().on_position(position_, now_);
   }
   [[nodiscard]] bool is_in_group() const { return position_.incarnation != 0; }
   [[nodiscard]] bool leads() const { return candidacy_->election().token(now_) != 0; }

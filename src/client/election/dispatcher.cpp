@@ -127,8 +127,10 @@ void Dispatcher::follow(Key key) {
   ++streams_;
 }
 
-void Dispatcher::on_news(Key key, const News& news, Instant now) {
-  update(key, now, [&news](Candidacy& candidacy, Instant at) { candidacy.on_news(news, at); });
+void Dispatcher::on_news(Key key, const Position& position, Instant now) {
+  update(key, now, [&position](Candidacy& candidacy, Instant at) {
+    candidacy.election().on_position(position, at);
+  });
 }
 
 // --- Batches -------------------------------------------------------------------------------------

@@ -63,7 +63,7 @@ class Dispatcher {
   /// Also call this when the program has changed the candidacy. It ignores one that has ended.
   void update(Key key, Instant now, const Participant::Input& input = {});
   void update_all(Instant now, const Participant::Input& input = {});
-  void on_news(Key key, const News& news, Instant now);
+  void on_news(Key key, const Position& position, Instant now);
   /// Ends all joins and renewals, also those of later participants. Releases go on.
   void halt(const Error& why, Instant now);
 

@@ -97,7 +97,7 @@ TEST_F(DispatcherTest, AWaitBehindAnAbandonedAttemptDoesNotShowThatOthersHoldThe
 
   EXPECT_EQ(second.election().error().value_or(Error()).code, ErrorCode::timeout);
   EXPECT_FALSE(unrelated.election().error());
-  second.on_news(Position{.view = 7, .incarnation = 6, .leads = true}, now_);
+  second.election().on_position(Position{.view = 7, .incarnation = 6, .leads = true}, now_);
   EXPECT_EQ(second.take_token(now_), 7U);
   EXPECT_FALSE(second.election().error());
 }

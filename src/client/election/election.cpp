@@ -51,14 +51,13 @@ Request Election::send(Instant now) {
   on_deadline(now);
   if (token_ != 0) sent_late_ = std::max(sent_late_, now - due_at_);
   sent_at_ = now;
-  if (action_ == Action::join) stream_ = {};
+  if (action_ == Action::join) streamed_ = {};
   if (action_ != Action::read) is_renewal_wanted_ = false;
   is_lapse_sent_ = is_lapse_unreported_ && (action_ == Action::renew || action_ == Action::release);
   // The program has not said that its work has stopped, so the view must not say "left".
   const bool is_overdue = drained_until_ && has_had_turn_ && !has_resigned();
   return {.action = action_,
           .incarnation = incarnation_,
-          .is_unexpired = now < expires_at_,
           .has_lapsed = is_lapse_sent_ || (is_overdue && action_ == Action::release)};
 }
 
@@ -116,9 +115,6 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
   if (action == Action::join && error.code == ErrorCode::timeout) {
     join_pending_until_ = now + terms_.request_timeout();
   }
-  // If the release took effect, the id may name a successor's lease from now on.
-  const bool may_be_released = action == Action::release && error.code == ErrorCode::timeout;
-  if (may_be_released && !config_.is_id_unique) expires_at_ = {};
   // Nobody else would ever remove it. That waits until the candidate's work must have ended.
   if (has_no_lease(action, error) && now >= expires_at_) action = Action::release;
   schedule(incarnation_ == 0 ? Action::read : action, now + terms_.retry_interval());
@@ -173,14 +169,11 @@ void Election::on_id_checked(const Position& position, Instant now) {
 bool Election::is_own(const Position& position) const {
   if (position.incarnation == 0 || is_mutant(Mutant::disowns_lost_join)) return false;
   if (config_.is_id_unique || is_mutant(Mutant::adopts_any_entry)) return true;
-  if (position.creator != Creator::unknown) return position.creator == Creator::self;
-  return position.incarnation == created_view_;
+  return position.creator == Creator::self;
 }
 
 void Election::on_joined(const Position& position, Instant now) {
   if (position.incarnation == 0) {
-    created_view_ = position.created_view;
-    expires_at_ = *sent_at_ + config_.ttl;
     if (!join_pending_until_) join_pending_until_ = now;
     return schedule(Action::read, now);
   }
@@ -202,7 +195,8 @@ void Election::on_renewed(const Position& position, Instant now) {
     lose_entry(now);
     return schedule(Action::read, now + config_.ttl);
   }
-  // An older member renews whichever entry has the id, and that may be another's by now.
+  // The answer has no position, or it does not continue a running lease. A read shows who owns
+  // the entry.
   renewed_until_ = *sent_at_ + config_.ttl;
   schedule(Action::read, now);
 }
@@ -253,9 +247,8 @@ void Election::hold(std::uint64_t incarnation, Instant now) {
   incarnation_ = incarnation;
   token_ = 0;
   has_unseen_loss_ = false;
-  if (incarnation != created_view_) expires_at_ = {};
+  expires_at_ = {};
   position_ = {};
-  created_view_ = 0;
   schedule(has_resigned() ? Action::release : Action::renew, now);
 }
 
@@ -289,7 +282,7 @@ void Election::lose_entry(Instant now) {
   has_had_turn_ = is_lapse_unreported_ = false;
   drained_until_.reset();
   renewed_until_.reset();
-  stream_ = {};
+  streamed_ = {};
   halt_if_final_leadership_is_lost(now);
 }
 
@@ -324,63 +317,35 @@ void Election::report(Error error) {
   if (!is_halted_ || has_resigned() || !error_) error_ = std::move(error);
 }
 
-// --- The stream of views -------------------------------------------------------------------------
+// --- The stream of positions ---------------------------------------------------------------------
 
 void Election::on_position(const Position& position, Instant now) {
   // After a recovery, only a read can tell whether an entry with a new incarnation is the same.
   if (position.view == 0 || position.is_renumbered) return renew_soon(now);
   // A drain makes no view of the group.
-  const bool is_drain = position.is_draining && position.view == stream_.latest.view;
-  if (position.view > stream_.latest.view || is_drain) stream_.latest = position;
+  const bool is_drain = position.is_draining && position.view == streamed_.view;
+  if (position.view > streamed_.view || is_drain) streamed_ = position;
   apply_stream(now);
-  check_invariants(now);
-}
-
-void Election::on_change(const Change& change, Instant now) {
-  if (change.view != stream_.to + 1 || change.has_left) {
-    stream_.from = change.has_left ? change.view : change.view - 1;
-    stream_.leads_in = 0;
-  }
-  stream_.to = change.view;
-  const bool is_succeeded =
-      config_.needs_turn && token_ != 0 && change.view > token_ && !change.leads;
-  if (change.has_left || is_succeeded) stream_.left_in = std::max(stream_.left_in, change.view);
-  if (change.leads && stream_.leads_in == 0) stream_.leads_in = change.view;
-  apply_stream(now);
-  // After missed views, the leader may be another candidate with the same id.
-  if (change.leads && token_ == 0 && action_ != Action::join) renew_soon(now);
   check_invariants(now);
 }
 
 void Election::apply_stream(Instant now) {
   if (incarnation_ == 0 || has_resigned()) return;
   on_deadline(now);
-  const Position& latest = stream_.latest;
-  const bool is_gone = latest.view > incarnation_ && latest.incarnation != incarnation_;
-  if (is_gone || stream_.left_in > incarnation_) {
+  if (streamed_.view > incarnation_ && streamed_.incarnation != incarnation_) {
     lose_entry(now);
     if (!sent_at_) schedule(Action::read, now);
     return;
   }
-  if (latest.is_draining && latest.incarnation == incarnation_) {
+  if (streamed_.incarnation != incarnation_) return;
+  if (streamed_.is_draining) {
     note_drain(now);
     follow_drain();
   }
-  const bool is_unbroken = position_.view != 0 && stream_.from <= position_.view;
-  if (token_ == 0 && !is_halted_ && is_unbroken && stream_.leads_in > position_.view) {
-    begin_turn(stream_.leads_in, now);
-  }
-  apply_latest_position(now);
-}
-
-/// It counts only once an answer has confirmed the lease.
-void Election::apply_latest_position(Instant now) {
-  const Position& latest = stream_.latest;
-  if (position_.view == 0 || latest.view <= position_.view || latest.incarnation != incarnation_) {
-    return;
-  }
-  position_ = latest;
-  if (token_ == 0 && !is_halted_ && latest.leads) begin_turn(token_in(latest.view), now);
+  // The position counts only once an answer has confirmed the lease.
+  if (position_.view == 0 || streamed_.view <= position_.view) return;
+  position_ = streamed_;
+  if (token_ == 0 && !is_halted_ && streamed_.leads) begin_turn(token_in(streamed_.view), now);
 }
 
 void Election::renew_soon(Instant now) {

@@ -16,8 +16,7 @@ namespace rollcall::election {
 /// until when the candidate may act as the leader. It does no I/O and reads no clock.
 ///
 /// The driver calls send() at next_request_at(), and on_answer() exactly once for each request. The
-/// answers alone are enough to find the leader; on_position() and on_change() only make that
-/// sooner.
+/// answers alone are enough to find the leader; on_position() only makes that sooner.
 ///
 /// A candidate that is drained loses its token at once, and renews no more. Its entry stays until
 /// it resigns or the lease ends, so no successor starts beside its work.
@@ -73,11 +72,9 @@ class Election {
   void on_abandoned_attempt(Instant now) { doubt_until_ = now + config_.ttl; }
 
   /// A position that is not the answer to one of these requests: from the candidate's stream, or
-  /// after a hand-over. Positions may be missing, late or repeated.
+  /// after a hand-over. Positions may be missing, late or repeated. One with view 0 says that
+  /// some may have been missed.
   void on_position(const Position& position, Instant now);
-  /// A view from the stream of an agent that sends no positions. Views may be missing, late or
-  /// repeated.
-  void on_change(const Change& change, Instant now);
   /// Asks for a renewal at once, for example because views were missed.
   void renew_soon(Instant now);
   /// The program has been told whether it has a token.
@@ -119,17 +116,6 @@ class Election {
   [[nodiscard]] const std::optional<Error>& error() const { return error_; }
 
  private:
-  /// What the stream has told since the latest join was sent.
-  struct Stream {
-    /// All views after `from` and up to `to` have come, and the id left in none of them.
-    std::uint64_t from = 0;
-    std::uint64_t to = 0;
-    /// The first of those views in which the id leads, and the latest view in which it was gone.
-    std::uint64_t leads_in = 0;
-    std::uint64_t left_in = 0;
-    Position latest = {};
-  };
-
   void on_failure(Action action, const Error& error, Instant now);
   void count_failure(const Error& error);
   void report_doubt(Instant now);
@@ -148,7 +134,6 @@ class Election {
   void hold(std::uint64_t incarnation, Instant now);
   void confirm(const Position& position, Instant now);
   void apply_stream(Instant now);
-  void apply_latest_position(Instant now);
   void lose_entry(Instant now);
   [[nodiscard]] std::string why_not_renewed(Instant now) const;
   void note_drain(Instant now);
@@ -177,11 +162,11 @@ class Election {
   Instant expires_at_{};
   /// What expires_at_ becomes once a read shows that the latest renewal was of the right entry.
   std::optional<Instant> renewed_until_;
-  std::uint64_t created_view_ = 0;  // by a join whose answer had no incarnation
   /// Until then, a join whose outcome is unknown may still take effect.
   std::optional<Instant> join_pending_until_;
   Position position_;
-  Stream stream_;
+  /// The newest that on_position() has had since the latest join was sent.
+  Position streamed_;
   bool is_watched_ = false;
   bool has_had_turn_ = false;  // under this entry
   /// Set once the entry is drained: by then, its work must have ended.

@@ -60,7 +60,7 @@ class ElectionTest : public testing::Test {
     serve(read, absent());
     serve(join, answer_to_join, delay);
   }
-  void see(const Change& change) { election_.on_change(change, now_); }
+  void see(const Position& position) { election_.on_position(position, now_); }
 
   [[nodiscard]] std::uint64_t token() const { return election_.token(now_); }
   [[nodiscard]] bool is_idle() const { return election_.next_request_at() == never; }
@@ -105,7 +105,7 @@ TEST_F(ElectionTest, DoesNotLeadByThePositionOfAnEarlierHolderOfItsId) {
 TEST_F(ElectionTest, WaitsWhileAnotherHolderHasItsId) {
   serve(read, created_by(Creator::other, 3));
   serve(read, created_by(Creator::unknown, 3));
-  see({.view = 4, .leads = true});
+  see(created_by(Creator::unknown, 3));
   EXPECT_EQ(token(), 0U);
   EXPECT_EQ(error(), name_in_use);
   EXPECT_TRUE(election_.has_tried());
@@ -117,7 +117,7 @@ TEST_F(ElectionTest, WaitsWhileAnotherHolderHasItsId) {
 
 TEST_F(ElectionTest, DoesNotLeadWithAnIdThatAnotherClaimedAtTheSameTime) {
   enter(Position());
-  see({.view = 5, .leads = true});
+  see(leading());
   serve(read, created_by(Creator::other));
 
   EXPECT_EQ(token(), 0U);
@@ -174,10 +174,10 @@ TEST_F(ElectionTest, LeadsByTheAnswerToARenewalAndKeepsThatToken) {
   enter(waiting());
 
   serve(renew, leading(9));
-  see({.view = 6});
+  see(waiting(6));
   serve(renew, waiting(7));
   serve(renew, leading(12));
-  see({.view = 13, .leads = true});
+  see(leading(13));
 
   EXPECT_EQ(token(), 9U);
 }
@@ -204,7 +204,7 @@ TEST_F(ElectionTest, DoesNotTrustALateRenewalThatMayHaveBeenOfAnotherHolder) {
 
 TEST_F(ElectionTest, StopsLeadingAsSoonAsARenewalIsRefused) {
   enter(waiting());
-  see({.view = 6, .leads = true});
+  see(leading(6));
 
   serve(renew, failure(unknown_member));
   EXPECT_EQ(token(), 0U);
@@ -271,35 +271,10 @@ TEST_F(ElectionTest, StopsLeadingBeforeTheClusterCanGiveTheLeaseToAnother) {
   }
 }
 
-// --- Views ---------------------------------------------------------------------------------------
+// --- Positions -----------------------------------------------------------------------------------
 
-TEST_F(ElectionTest, LeadsByAViewThatCameBeforeTheAnswerToItsJoin) {
-  serve(read, absent());
-  send(join);
-
-  see({.view = 4, .has_left = true});
-  see({.view = 5});
-  see({.view = 6, .leads = true});
-  see({.view = 7, .leads = true});
-  receive(join, waiting());
-
-  EXPECT_EQ(token(), 6U);
-}
-
-TEST_F(ElectionTest, AsksAtOnceIfItsIdLeadsAfterMissedViews) {
-  enter(waiting());
-  send(renew);
-
-  see({.view = 8, .leads = true});
-  receive(renew, waiting());
-
-  EXPECT_EQ(token(), 0U);
-  EXPECT_EQ(election_.next_request_at(), now_);
-}
-
-TEST_F(ElectionTest, NeverTakesTheTurnOfASuccessorWithItsIdInAnyOrderOfViews) {
-  std::array<Change, 6> views = {
-      {{3, true}, {4, false, true}, {5}, {6, false, true}, {7}, {8, true}}};
+TEST_F(ElectionTest, NeverTakesTheTurnOfASuccessorWithItsIdInAnyOrderOfPositions) {
+  std::array<Position, 6> views = {{{3, 2, true}, {4}, {5, 5}, {6}, {7, 7}, {8, 7, true}}};
   do {
     for (std::size_t early = 0; early < views.size(); ++early) {
       restart();
@@ -312,7 +287,7 @@ TEST_F(ElectionTest, NeverTakesTheTurnOfASuccessorWithItsIdInAnyOrderOfViews) {
       }
       ASSERT_EQ(election_.incarnation(), 0U);
     }
-  } while (std::ranges::next_permutation(views, {}, &Change::view).found);
+  } while (std::ranges::next_permutation(views, {}, &Position::view).found);
 }
 
 TEST_F(ElectionTest, StopsLeadingWhenALaterViewHasAnotherLeader) {
@@ -329,7 +304,7 @@ TEST_F(ElectionTest, DoesNotRepeatTheRenewalOfAnEntryThatHasLeft) {
     enter(leading());
     send(renew);
 
-    see({.view = 6, .has_left = true});
+    see({.view = 6});
     receive(renew, answer);
 
     EXPECT_EQ(token(), 0U);
@@ -382,7 +357,7 @@ TEST_F(ElectionTest, ReleasesARenumberedEntryIfItsIdIsUnique) {
   EXPECT_TRUE(election_.has_ended());
 }
 
-// --- Older agents --------------------------------------------------------------------------------
+// --- Answers without a position ------------------------------------------------------------------
 
 TEST_F(ElectionTest, RenewsAtOnceIfTheAnswerToItsJoinHasNoView) {
   enter(Position{.incarnation = 5});
@@ -394,9 +369,9 @@ TEST_F(ElectionTest, RenewsAtOnceIfTheAnswerToItsJoinHasNoView) {
   EXPECT_EQ(now_, at(0s));
 }
 
-TEST_F(ElectionTest, LeadsByReadsAtAnAgentWithoutIncarnations) {
-  enter(Position{.created_view = 5});
-  serve(read, waiting());
+TEST_F(ElectionTest, LeadsByReadsIfItsWritesAreAnsweredWithoutAPosition) {
+  enter(Position());
+  serve(read, {Position{.view = 5, .incarnation = 5, .creator = Creator::self}});
 
   serve(renew);
   serve(read, leading(6));
@@ -405,7 +380,7 @@ TEST_F(ElectionTest, LeadsByReadsAtAnAgentWithoutIncarnations) {
 }
 
 TEST_F(ElectionTest, DoesNotOwnAnEntryThatItsJoinOnlyUpdated) {
-  enter(Position{.created_view = 6});
+  enter(Position());
 
   serve(read, leading(6));
 
@@ -420,24 +395,6 @@ TEST_F(ElectionTest, DoesNotLetASlowReadPostponeTheNextRenewal) {
   serve(read, leading());
 
   EXPECT_EQ(election_.next_request_at(), now_);
-}
-
-TEST_F(ElectionTest, MayReleaseByIdOnlyUntilTheLeaseRunsOut) {
-  enter(Position{.created_view = 5});
-  election_.resign(now_);
-  serve(read, leading());
-
-  EXPECT_TRUE(serve(release, failure(unreachable), 10s).is_unexpired);
-  EXPECT_FALSE(serve(release).is_unexpired);
-}
-
-TEST_F(ElectionTest, DoesNotReleaseByIdAgainIfTheFirstReleaseMayHaveWorked) {
-  enter(leading());
-  election_.resign(now_);
-
-  serve(release, failure(timeout));
-
-  EXPECT_FALSE(serve(release).is_unexpired);
 }
 
 // --- The end -------------------------------------------------------------------------------------
@@ -531,7 +488,7 @@ TEST_F(ElectionTest, DoesNotRegainAFinalLeadership) {
   now_ = election_.deadline();
   election_.make_leadership_final(now_);
   receive(renew, leading());
-  see({.view = 6, .leads = true});
+  see(leading(6));
 
   EXPECT_EQ(token(), 0U);
   EXPECT_TRUE(is_idle());
@@ -660,7 +617,7 @@ TEST_F(ElectionTest, KeepsItsLeaseAndTheReasonWhenItIsHalted) {
 
   election_.halt({closed});
   EXPECT_EQ(token(), 5U);
-  see({.view = 6, .has_left = true});
+  see({.view = 6});
 
   EXPECT_TRUE(is_idle());
   EXPECT_EQ(error(), closed);

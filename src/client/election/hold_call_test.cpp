@@ -183,7 +183,6 @@ TEST_F(HoldCallTest, AnEndSaysWhetherItHasFoundTheLease) {
   EXPECT_EQ(reason_after({group, {.id = id_}}, gone), HoldEnd::Reason::left);
 }
 
-/// A Raft leader of 0.2.0 renews whichever entry has the id.
 TEST_F(HoldCallTest, EndsIfALateJoinHasTakenThePlaceOfItsEntry) {
   join();
   apply(registry::Leave{group, id_, {}});

@@ -28,8 +28,6 @@ struct Request {
   Action action = Action::read;
   /// For a renewal or a release.
   std::uint64_t incarnation = 0;
-  /// The lease has not run out, so its id names it at an agent that knows no incarnations.
-  bool is_unexpired = false;
   /// For a hand-over: the shards that the worker has released.
   std::vector<HeldShard> shards = {};
   /// For a renewal or a release: the work was stopped because the lease could not be renewed in
@@ -54,8 +52,6 @@ struct Position {
   Creator creator = Creator::unknown;
   /// This view comes from a recovery, which gives every entry a new incarnation.
   bool is_renumbered = false;
-  /// After a join: the view that it created, or 0.
-  std::uint64_t created_view = 0;
   /// After a join or a renewal: the agent watches the candidate's process.
   bool is_watched = false;
   /// What the entry owns in a group with shards, by number.
@@ -72,12 +68,5 @@ inline constexpr std::string_view drained_field = "draining";
 /// Errors: unknown_member, if the incarnation has ended; timeout, if the outcome is unknown;
 ///         closed, if no request can succeed any more. After all others, nothing has changed.
 using Answer = std::expected<Position, Error>;
-
-/// What one view from the group's stream says about the candidate's id.
-struct Change {
-  std::uint64_t view = 0;
-  bool leads = false;
-  bool has_left = false;
-};
 
 }  // namespace rollcall::election

@@ -22,8 +22,8 @@ using OnAnswers = std::function<void(Answers)>;
 /// Threads: the event loop's, also for the callbacks. None of them runs within the call.
 class Backend {
  public:
-  using News = election::News;
-  using OnNews = std::function<void(const News&)>;
+  /// A position with view 0 means that news may have been missed.
+  using OnNews = std::function<void(const election::Position&)>;
 
   Backend() = default;
   Backend(const Backend&) = delete;

@@ -126,7 +126,7 @@ void Scheduler::send_batch(Lane lane, Batch batch) {
 }
 
 Subscription Scheduler::follow(Key key, const CandidateOptions& options) {
-  return backend_.follow(options.group, options.id, [this, key](const Backend::News& news) {
+  return backend_.follow(options.group, options.id, [this, key](const election::Position& news) {
     dispatcher_.on_news(key, news, lease_now());
     dispatch();
   });

@@ -41,10 +41,8 @@ class PositionStreams::Feed {
  private:
   using Shared = std::shared_ptr<const election::Position>;
 
-  void put(const lease::Backend::News& news) {
-    const auto* const told = std::get_if<election::Position>(&news);
-    Shared position =
-        std::make_shared<election::Position>(told == nullptr ? election::Position() : *told);
+  void put(const election::Position& news) {
+    Shared position = std::make_shared<election::Position>(news);
     const std::lock_guard lock(mutex_);
     if (!std::exchange(is_reading_, false) || !latest_ || election::is_news(*latest_, *position)) {
       ++version_;

@@ -10,7 +10,6 @@
 #include "base/leading.hpp"
 #include "base/schema/errors.hpp"
 #include "client/election/agent_side.hpp"
-#include "client/lease/positions.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
@@ -29,7 +28,7 @@ struct PositionFollower {
   }
 
   election::PositionFilter filter;
-  std::shared_ptr<io::CallbackSlot<const lease::Backend::News&>> on_news;
+  std::shared_ptr<io::CallbackSlot<const election::Position&>> on_news;
 };
 
 /// Bounds the answer to a batch that names one large worker again and again.
@@ -52,6 +51,28 @@ class ListedShards {
   std::set<std::uint64_t> workers_;
   std::size_t repeated_ = 0;
 };
+
+/// For a program's own implementation of Groups, as is the next.
+election::Answer answer_of_read(const std::expected<Group, Error>& group, const std::string& id) {
+  if (!group && group.error().code == ErrorCode::unknown_member) return {};
+  if (!group) return std::unexpected(group.error());
+  const auto member = std::ranges::find_if(
+      group->members, [&id](const GroupMember& one) { return one.spec.id == id; });
+  return election::Position{.view = group->view.number,
+                            .incarnation = member == group->members.end() ? 0 : member->since,
+                            .leads = group->view.leader == id,
+                            .leader = group->view.leader,
+                            .is_renumbered = group->view.cause == "renumbered"};
+}
+
+election::Answer answer_of_write(const std::expected<GroupOutcome, Error>& outcome,
+                                 election::Action action) {
+  using election::Position;
+  if (!outcome) return std::unexpected(outcome.error());
+  // A join's `leads` can be of a later view than its `view`, which then is too low as a token.
+  if (action == election::Action::join) return Position{.incarnation = outcome->incarnation};
+  return Position{.view = outcome->view, .leads = outcome->leads};
+}
 
 /// One call. `member_` is null for a program's own implementation of Groups, which then gets only
 /// the public functions.
@@ -97,7 +118,7 @@ class ServedCall {
       return member_->read_position(name(), call_.claim, timeout_, done);
     }
     groups_.get(call_.group, Consistency::linearizable, timeout_,
-                [done, id = holder_.id](const auto& group) { done(lease::after_read(group, id)); });
+                [done, id = holder_.id](const auto& group) { done(answer_of_read(group, id)); });
   }
 
   /// Does not wait for the renewal, which needs a majority.
@@ -123,7 +144,7 @@ class ServedCall {
         [done, here = loop(), name = name(), action = call_.request.action,
          is_self = caller_.is_self, request = caller_.request, wants_witness = call_.wants_witness,
          has_lapsed = call_.request.has_lapsed](const auto& outcome) mutable {
-          if (!outcome || here == nullptr) return done(lease::after_write(outcome, action));
+          if (!outcome || here == nullptr) return done(answer_of_write(outcome, action));
           if (action == election::Action::join) name.incarnation = outcome->incarnation;
           election::Position position =
               election::position_after(action, here->readable_registry(), name);
@@ -213,14 +234,13 @@ Subscription follow_position(Groups& groups, const std::string& group, const std
                              lease::Backend::OnNews on_news) {
   auto* const member = dynamic_cast<GroupsImpl*>(&groups);
   if (member == nullptr) {
-    Subscription views = groups.on_change_of(group, [id, on_news](const auto& change) {
-      change ? on_news(lease::change_for(id, *change)) : on_news(election::Position());
-    });
+    Subscription views =
+        groups.on_change_of(group, [on_news](const auto&) { on_news(election::Position()); });
     on_news(election::Position());
     return views;
   }
   const auto slot =
-      std::make_shared<io::CallbackSlot<const lease::Backend::News&>>(std::move(on_news));
+      std::make_shared<io::CallbackSlot<const election::Position&>>(std::move(on_news));
   const auto follower = std::make_shared<PositionFollower>(
       PositionFollower{election::PositionFilter(registry::MemberName{group, id}), slot});
   Subscription views = member->loop().board().positions.subscribe(

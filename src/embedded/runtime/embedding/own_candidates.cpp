@@ -39,9 +39,10 @@ class OwnCandidates final : public lease::Backend {
   }
 
   Subscription follow(const std::string& group, const std::string& id, OnNews on_news) override {
-    return runtime::follow_position(groups_, group, id, [this, on_news](const News& news) {
-      loop_->post([on_news, news] { on_news(news); });
-    });
+    return runtime::follow_position(groups_, group, id,
+                                    [this, on_news](const election::Position& news) {
+                                      loop_->post([on_news, news] { on_news(news); });
+                                    });
   }
 
   [[nodiscard]] std::size_t calls_max() const override { return 256; }
