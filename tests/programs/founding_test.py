@@ -6,6 +6,7 @@ import subprocess
 import sys
 import unittest
 import urllib.request
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import rollcall
 from rig import PATIENCE, PROGRAM, ROOT, Rig, eventually, new_host
@@ -38,7 +39,7 @@ class Founding(unittest.TestCase):
             self.assertEqual(command.wait(), code, command.said())
             self.assertIn(text, command.said())
 
-    def test_a_backup_has_a_checksum_unless_an_older_command_may_ask(self):
+    def test_a_backup_has_a_checksum_whatever_asks_for_it(self):
         http = self.agent("--begin-after", "0s")
         self.assertEqual(self.rig.run(PROGRAM, "bootstrap", "--http", http).wait(), 0)
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -50,14 +51,31 @@ class Founding(unittest.TestCase):
             with direct.open(f"http://{http}/v1/backup") as answer:
                 return answer.read()
 
-        for contents, code in ((file.read_bytes(), 1), (download("curl/7.88.1"), 1),
-                               (download("rollcall"), 0)):
+        def add_checksum(contents):
+            """An agent of 0.4.0 leaves that to the command."""
+            class Agent(BaseHTTPRequestHandler):
+                def do_GET(self):
+                    self.send_response_only(200)
+                    self.send_header("Content-Length", str(len(contents)))
+                    self.end_headers()
+                    self.wfile.write(contents)
+
+            with HTTPServer((new_host(), 0), Agent) as agent:
+                command = self.rig.run(PROGRAM, "backup", file, "--http",
+                                       ":".join(map(str, agent.server_address)))
+                agent.timeout = PATIENCE
+                agent.handle_request()
+            self.assertEqual(command.wait(), 0, command.said())
+            return file.read_bytes()
+
+        for contents in (file.read_bytes(), download("curl/7.88.1"), download("rollcall"),
+                         add_checksum(download("curl/7.88.1")[:-8])):
             file.write_bytes(contents)
             self.assertEqual(self.rig.run(PROGRAM, "backup", "--show", file).wait(), 0)
             damaged = bytearray(contents)
             damaged[35] ^= 1  # in the id of the Raft log
             file.write_bytes(damaged)
-            self.assertEqual(self.rig.run(PROGRAM, "backup", "--show", file).wait(), code)
+            self.assertEqual(self.rig.run(PROGRAM, "backup", "--show", file).wait(), 1)
 
     def test_a_client_waits_for_an_agent_that_is_starting(self):
         host = new_host()

@@ -10,7 +10,6 @@
 #include "base/text.hpp"
 #include "client/api/types/members.hpp"
 #include "daemon/agent/api/call.hpp"
-#include "embedded/runtime/storage/backup.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -99,12 +98,8 @@ void get_backup(Call& call) {
   const Groups::Timeout timeout = call.timeout();
   const bool is_local = call.chooses("consistency", "linearizable", "local");
   if (call.is_refused) return;
-  // 'rollcall backup' of older releases refuses the checksum, and that of later ones adds it.
-  const bool is_command = call.request.header("user-agent") == "rollcall";
-  const auto answer = [responder = call.responder,
-                       is_command](std::expected<std::string, Error> backup) {
+  const auto answer = [responder = call.responder](std::expected<std::string, Error> backup) {
     if (!backup) return responder.respond(failure_response(backup.error()));
-    if (is_command) backup->resize(backup->size() - runtime::backup_checksum_bytes);
     responder.respond({.content_type = "application/octet-stream",
                        .body = std::make_shared<const std::string>(std::move(*backup))});
   };

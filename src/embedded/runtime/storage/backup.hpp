@@ -30,7 +30,8 @@ struct BackupHead {
 struct Backup {
   BackupHead head;
   registry::Registry registry;
-  bool has_checksum = false;  // older releases write none
+  /// The files of 0.2.0 have none, and an agent of 0.4.0 sends none to `rollcall backup`.
+  bool has_checksum = false;
 };
 
 inline constexpr std::size_t backup_checksum_bytes = 8;
