@@ -86,18 +86,6 @@ constexpr auto rows_of_all = std::to_array<Row>({
      }},
 });
 
-/// As in a configuration file, but with zero as a number: version 0.1 reads no word for it.
-std::string kept_text(const schema::Settings& settings, const schema::Key& key) {
-  std::string text = schema::value_text(settings, key);
-  if (text.empty() || text != schema::zero_word(key)) return text;
-  return std::holds_alternative<schema::DurationField>(key.field) ? "0s" : "0";
-}
-bool read_kept(const std::string& text, const schema::Key& key, schema::Settings& into) {
-  const std::string_view word = schema::zero_word(key);
-  const bool is_zero = !word.empty() && (text == "0" || text == "0s");
-  return schema::assign(into, key, is_zero ? word : text).has_value();
-}
-
 std::unexpected<std::string> no_value(std::string_view row, const std::string& text) {
   return std::unexpected(std::string(row) + " is '" + text + "'");
 }
@@ -109,7 +97,7 @@ SettingRows to_rows(const gossip::VersionedSettings& settings) {
   for (const Row& row : rows_of_all) rows.emplace(row.name, row.write(settings));
   const schema::Settings all = schema::settings_with(settings.settings);
   for (const schema::Key* const key : schema::cluster_keys()) {
-    rows.emplace(key->name, kept_text(all, *key));
+    rows.emplace(key->name, schema::value_text(all, *key));
   }
   return rows;
 }
@@ -125,7 +113,7 @@ std::expected<gossip::VersionedSettings, std::string> from_rows(const SettingRow
   schema::Settings all = schema::settings_with(settings.settings);
   for (const schema::Key* const key : schema::cluster_keys()) {
     const auto found = rows.find(key->name);
-    if (found == rows.end() || read_kept(found->second, *key, all)) continue;
+    if (found == rows.end() || schema::assign(all, *key, found->second).has_value()) continue;
     return no_value(key->name, found->second);
   }
   settings.settings = schema::cluster_settings(all);

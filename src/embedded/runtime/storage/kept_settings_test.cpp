@@ -54,15 +54,6 @@ TEST(KeptSettingsTest, HaveTheNamesOfAConfigurationFile) {
   EXPECT_EQ(rows.find("origin")->second, "0123456789abcdeffedcba9876543210");
 }
 
-/// As version 0.1 writes and reads them.
-TEST(KeptSettingsTest, HaveNoWordsForZero) {
-  const SettingRows rows = to_rows({});
-
-  EXPECT_EQ(rows.find("suspicion-time")->second, "0s");
-  EXPECT_EQ(rows.find("gossip-fanout")->second, "0");
-  EXPECT_EQ(rows.find("accrual-threshold")->second, "0");
-}
-
 /// The version before an upgrade has no row for a key that it does not know. It keeps the value.
 TEST(KeptSettingsTest, HaveTheNumberWhereARowIsMissing) {
   SettingRows rows = to_rows(unusual());

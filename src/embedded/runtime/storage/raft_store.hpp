@@ -136,7 +136,6 @@ class RaftStore {
   Done prepare(const Owner& owner);
   Done settle();
   Done take_format();
-  std::expected<std::string, Error> facts_checksum();
   Done check_facts();
   Done set_checked_fact(std::string_view key, std::string_view value);
   Done write_facts_checksum();

@@ -2,15 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // RaftStore on disks that are full, refuse, or can only be read.
-#include <array>
 #include <csignal>
 #include <fstream>
 
-#include <sched.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
 
 #include "embedded/runtime/storage/raft_store_test_support.hpp"
+#include "embedded/runtime/storage/small_disk_test_support.hpp"
 #include "embedded/runtime/test_support.hpp"
 
 namespace rollcall::runtime {
@@ -28,38 +27,6 @@ class RaftStoreDiskTest : public testing::Test {
 
   ScratchDirectory scratch_;
 };
-
-/// What a child process, which may change what its process can do, has to say: one line.
-template <class Body>
-std::string told_by_child(Body body) {
-  std::array<int, 2> ends{};
-  EXPECT_EQ(::pipe(ends.data()), 0);
-  const io::UniqueFd reader(ends[0]);
-  const io::UniqueFd writer(ends[1]);
-  const ChildProcess child([&] {
-    const std::string line = body() + "\n";
-    static_cast<void>(::write(writer.get(), line.data(), line.size()));
-  });
-  std::string told;
-  pollfd wait{reader.get(), POLLIN, 0};
-  char letter = 0;
-  while (::poll(&wait, 1, 30'000) == 1 && ::read(reader.get(), &letter, 1) == 1) {
-    if (letter == '\n') return told;
-    told += letter;
-  }
-  return told + " (and then nothing more)";
-}
-
-constexpr std::string_view cannot_mount =
-    "this test mounts a small disk, which takes root or a user namespace; here is neither";
-
-/// A small disk of the process's own at the directory.
-bool mount_disk(const std::filesystem::path& directory, const char* size) {
-  std::filesystem::create_directories(directory);
-  if (::unshare(CLONE_NEWNS) != 0 && ::unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0) return false;
-  return ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-         ::mount("tmpfs", directory.c_str(), "tmpfs", 0, size) == 0;
-}
 
 /// Writes until the disk refuses; `model` is what was confirmed then.
 std::string fill(RaftStore& store, RaftDiskModel& model, Prng& prng) {

@@ -12,17 +12,13 @@
 
 #include "base/check.hpp"
 #include "base/schema/errors.hpp"
+#include "embedded/runtime/storage/migration.hpp"
 #include "embedded/runtime/storage/raft_store.hpp"
 #include "embedded/runtime/storage/raft_store_parts.hpp"
 #include "system/io/process/os_error.hpp"
 
 namespace rollcall::runtime {
 namespace {
-
-/// Format 1 has memberships without notes, which are still read. A program that reads no other must
-/// refuse what is written now.
-constexpr std::string_view raft_format = "2";
-constexpr std::string_view raft_format_without_notes = "1";
 
 /// Small checkpoints: each holds up one commit for as long as it takes.
 constexpr int raft_wal_frames_max = 256;
@@ -32,9 +28,7 @@ constexpr const char* tuning =
 
     "PRAGMA journal_size_limit = 4194304;";
 
-/// A transaction that settle() ends.
 constexpr const char* raft_schema =
-    "BEGIN IMMEDIATE;"
     "CREATE TABLE IF NOT EXISTS fact (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS state (id INTEGER PRIMARY KEY CHECK (id = 1),"
     " term INTEGER NOT NULL, vote INTEGER NOT NULL, keep_from INTEGER NOT NULL,"
@@ -45,7 +39,6 @@ constexpr const char* raft_schema =
     " number INTEGER NOT NULL, place INTEGER NOT NULL,"
     " term INTEGER NOT NULL, membership BLOB NOT NULL, size INTEGER NOT NULL,"
     " hash INTEGER NOT NULL);"
-    // Earlier releases ignore this table.
     "CREATE TABLE IF NOT EXISTS history (upto INTEGER PRIMARY KEY, above INTEGER NOT NULL,"
     " views INTEGER NOT NULL, hash INTEGER NOT NULL, deltas BLOB NOT NULL);"
     "CREATE TABLE IF NOT EXISTS piece (key INTEGER PRIMARY KEY, data BLOB NOT NULL,"
@@ -118,8 +111,11 @@ std::expected<RaftStore, Error> RaftStore::open_file(const std::filesystem::path
 RaftStore::Done RaftStore::prepare(const Owner& owner) {
   database_.checkpoint_at(raft_wal_frames_max);
   if (auto done = database_.run(tuning); !done) return done;
-  if (auto done = database_.run(raft_schema); !done) return done;
-  if (auto done = check_owner(owner); !done) return done;  // closing the file undoes the rest
+  // settle() ends this transaction. After an error, closing the file undoes it.
+  if (auto done = database_.run("BEGIN IMMEDIATE"); !done) return done;
+  if (auto done = take_format(); !done) return done;
+  if (auto done = check_facts(); !done) return done;
+  if (auto done = check_owner(owner); !done) return done;
   if (auto done = settle(); !done) return done;
 
   const auto texts = std::to_array<std::pair<Database::Statement*, std::string_view>>({
@@ -159,31 +155,16 @@ RaftStore::Done RaftStore::settle() {
   return database_.run("COMMIT; PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
-/// "OPENED:HASH". Older releases change facts but not this checksum. They do count each opening,
-/// which shows that it no longer applies.
-std::expected<std::string, Error> RaftStore::facts_checksum() {
-  std::uint64_t hash = 0;
-  for (const std::string_view key : {"cluster", "name", "voter", "log", "ended"}) {
-    const auto value = database_.fact(key);
-    if (!value) return std::unexpected(value.error());
-    hash = hash_bytes(value->value_or(""), hash);
-  }
-  const auto opened = database_.fact("opened");
-  if (!opened) return std::unexpected(opened.error());
-  return opened->value_or("") + ":" + hex_text(hash);
-}
-
 RaftStore::Done RaftStore::check_facts() {
-  const auto stored = fact("checksum", "");
-  const auto actual = facts_checksum();
+  const auto stored = database_.fact("checksum");
+  const auto actual = ids_checksum(database_);
   if (!stored || !actual) return std::unexpected(stored ? actual.error() : stored.error());
-  const bool applies = stored->starts_with(actual->substr(0, actual->find(':') + 1));
-  if (applies && *stored != *actual) return damaged("the stored ids fail their checksum");
+  if (*stored != *actual) return damaged("the stored ids fail their checksum");
   return {};
 }
 
 RaftStore::Done RaftStore::write_facts_checksum() {
-  const auto checksum = facts_checksum();
+  const auto checksum = ids_checksum(database_);
   if (!checksum) return std::unexpected(checksum.error());
   return database_.set_fact("checksum", *checksum);
 }
@@ -204,22 +185,20 @@ std::expected<std::string, Error> RaftStore::fact(std::string_view key, const st
 }
 
 RaftStore::Done RaftStore::take_format() {
-  const auto found = fact("schema", std::string(raft_format));
-  if (!found) return std::unexpected(found.error());
-  if (*found == raft_format) return {};
-  if (*found != raft_format_without_notes) {
-    return std::unexpected(foreign(database_.path().string() + " has format " + *found +
-                                   ", which another version of rollcall wrote; this one reads " +
-                                   std::string(raft_format_without_notes) + " and " +
-                                   std::string(raft_format) + "; start that other version"));
+  constexpr std::uint64_t current = migration::raft_format;
+  const auto format = migration::format_of(database_, current);
+  if (!format) return std::unexpected(format.error());
+  if (*format == current) return {};
+  if (*format > current) {
+    return std::unexpected(
+        foreign(migration::later_format_error(database_, *format, current).message));
   }
-  return database_.set_fact("schema", raft_format);
+  const Done done = database_.run(raft_schema);
+  return done ? migration::migrate_raft(database_) : done;
 }
 
 /// The first to open the file owns it from then on.
 RaftStore::Done RaftStore::check_owner(const Owner& owner) {
-  if (auto done = take_format(); !done) return done;
-  if (auto done = check_facts(); !done) return done;
   const std::array<std::pair<std::string_view, std::string>, 2> expected = {
       {{"cluster", owner.cluster}, {"name", owner.name}}};
   for (const auto& [key, value] : expected) {

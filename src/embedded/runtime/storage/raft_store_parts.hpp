@@ -5,7 +5,7 @@
 #include "base/ids.hpp"
 #include "embedded/runtime/storage/raft_store.hpp"
 
-/// What the two halves of RaftStore, writing and loading, share.
+/// What the writing, the loading and the migration of RaftStore share.
 namespace rollcall::runtime {
 
 /// The key of a piece: its snapshot's number, then its offset.
@@ -33,6 +33,17 @@ inline std::uint64_t row_hash(const raft::HardState& hard, raft::Index keep_from
 inline std::uint64_t meta_hash(raft::Position last, std::uint64_t size, Bytes membership) {
   const std::uint64_t place = hash_combine(raft::number(last.index), raft::number(last.term));
   return hash_bytes(as_text(membership), hash_combine(place, size));
+}
+
+/// What the fact `checksum` must be.
+inline std::expected<std::string, Error> ids_checksum(Database& database) {
+  std::uint64_t hash = 0;
+  for (const std::string_view key : {"cluster", "name", "voter", "log", "ended"}) {
+    const auto value = database.fact(key);
+    if (!value) return std::unexpected(value.error());
+    hash = hash_bytes(value->value_or(""), hash);
+  }
+  return hex_text(hash);
 }
 
 }  // namespace rollcall::runtime

@@ -297,17 +297,16 @@ TEST_F(RaftStoreTest, SaysThatAVoteDecayed) {
       << refusal();
 }
 
-TEST_F(RaftStoreTest, SaysThatAnIdDecayedUnlessAnOlderReleaseHadTheFile) {
-  ASSERT_EQ(refusal(), "opened");
+TEST_F(RaftStoreTest, SaysThatAnIdOrItsChecksumDecayed) {
+  for (const char* const decay : {"UPDATE fact SET value = '6' WHERE key = 'voter'",
+                                  "UPDATE fact SET value = '6' WHERE key IN ('voter', 'opened')",
+                                  "DELETE FROM fact WHERE key = 'checksum'"}) {
+    std::filesystem::remove_all(path());
+    ASSERT_EQ(refusal(), "opened");
+    ASSERT_TRUE(Database::open(file())->run(decay));
 
-  ASSERT_TRUE(Database::open(file())->set_fact("voter", "6"));
-  EXPECT_TRUE(refusal().contains("the stored ids fail their checksum")) << refusal();
-
-  std::filesystem::remove(file());
-  ASSERT_EQ(refusal(), "opened");
-  ASSERT_TRUE(Database::open(file())->set_fact("voter", "6"));
-  ASSERT_TRUE(Database::open(file())->set_fact("opened", "2"));
-  EXPECT_EQ(refusal(), "opened");
+    EXPECT_TRUE(refusal().contains("the stored ids fail their checksum")) << decay;
+  }
 }
 
 TEST_F(RaftStoreTest, StaysDamagedWhenTheDamagedEntryIsDeleted) {
@@ -364,30 +363,14 @@ TEST_F(RaftStoreTest, RefusesTheFileOfAnotherMemberOrCluster) {
   EXPECT_EQ(refusal(), "opened");
 }
 
-/// Whoever reads only the older format must refuse what is written from now on.
-TEST_F(RaftStoreTest, TakesOverFormat1AndRefusesLaterOnes) {
-  {
-    ASSERT_TRUE(RaftStore::open(path(), raft_owner));
-  }
-  const auto set_format = [&](const char* format) {
-    auto database = Database::open(file());
-    const std::string sql =
-        std::string("UPDATE fact SET value = '") + format + "' WHERE key = 'schema'";
-    ASSERT_TRUE(database && database->run(sql.c_str()));
-  };
-  set_format("1");
-  EXPECT_EQ(refusal(), "opened");
-  {
-    auto database = Database::open(file());
-    ASSERT_TRUE(database);
-    const auto format = database->fact("schema");
-    ASSERT_TRUE(format);
-    EXPECT_EQ(*format, "2");
-  }
-  set_format("3");
+TEST_F(RaftStoreTest, RefusesALaterFormat) {
+  ASSERT_EQ(refusal(), "opened");
+  ASSERT_TRUE(Database::open(file())->run("PRAGMA user_version = 4"));
+
   EXPECT_EQ(refusal(), file().string() +
-                           " has format 3, which another version of rollcall wrote; this one reads "
-                           "1 and 2; start that other version");
+                           " has format 4, which a later version of rollcall wrote; this one reads "
+                           "formats up to 3; start that later version");
+  EXPECT_TRUE(RaftStore::is_foreign(RaftStore::open(path(), raft_owner).error()));
 }
 
 TEST_F(RaftStoreTest, RefusesAFileInUse) {

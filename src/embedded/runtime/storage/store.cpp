@@ -17,8 +17,8 @@
 
 #include "base/founding.hpp"
 #include "base/schema/errors.hpp"
-#include "embedded/runtime/storage/checked_table.hpp"
 #include "embedded/runtime/storage/kept_settings.hpp"
+#include "embedded/runtime/storage/migration.hpp"
 #include "system/io/process/forks.hpp"
 #include "system/io/process/os_error.hpp"
 #include "system/os/durable.hpp"
@@ -27,20 +27,6 @@ namespace rollcall::runtime {
 namespace {
 
 constexpr const char* database_name = "rollcall.db";
-constexpr std::string_view store_schema_version = "1";
-
-constexpr const char* store_schema =
-    "CREATE TABLE IF NOT EXISTS fact (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;"
-    "CREATE TABLE IF NOT EXISTS peer (address TEXT PRIMARY KEY) WITHOUT ROWID;"
-    "CREATE TABLE IF NOT EXISTS setting (name TEXT PRIMARY KEY, value BLOB NOT NULL)"
-    " WITHOUT ROWID;"
-    "CREATE TABLE IF NOT EXISTS service (id TEXT PRIMARY KEY, value BLOB NOT NULL)"
-    " WITHOUT ROWID;";
-
-/// These rows spread to other members. A peer's address does not: it is only tried.
-constexpr CheckedTable fact_table{.name = "fact", .key_column = "key", .value_type = "TEXT"};
-constexpr CheckedTable setting_table{.name = "setting", .key_column = "name", .value_type = "TEXT"};
-constexpr CheckedTable service_table{.name = "service", .key_column = "id", .value_type = "BLOB"};
 
 constexpr FileAdvice store_advice = {
     .if_damaged =
@@ -92,13 +78,9 @@ std::expected<io::UniqueFd, Error> lock_directory(const std::filesystem::path& d
   return fd;
 }
 
-std::expected<CheckedTable::Content, Error> read_undamaged(Database& database,
-                                                           const CheckedTable& table) {
-  auto content = table.read(database);
-  if (!content || !content->is_damaged) return content;
-  return std::unexpected(damage_error(database.path(),
-                                      std::string("a stored ") + table.name + " fails its checksum",
-                                      store_advice));
+Error checksum_error(const Database& database, const CheckedTable& table) {
+  return damage_error(database.path(),
+                      std::string("a stored ") + table.name + " fails its checksum", store_advice);
 }
 
 std::uint64_t parse_boot(std::string_view text) {
@@ -119,7 +101,9 @@ std::expected<Store, Error> Store::open(const std::filesystem::path& directory,
   if (auto made = make_data_directory(directory); !made) return std::unexpected(made.error());
   auto store = open_file(directory);
   if (!store) return store;
-  if (auto ready = store->prepare(owner); !ready) return std::unexpected(ready.error());
+  if (Done done = store->claim(owner); !done) {
+    return std::unexpected(persist_damage(directory / database_name, done.error()));
+  }
   // Checks may have passwords, and a directory that somebody else has made may be open to all.
   for (const char* const suffix : {"", "-wal"}) {
     std::error_code ignored;  // some file systems have no modes
@@ -135,7 +119,11 @@ std::expected<Store, Error> Store::open_file(const std::filesystem::path& direct
   if (!held) return std::unexpected(held.error());
   auto database = Database::open(directory / database_name, store_advice);
   if (!database) return std::unexpected(database.error());
-  return Store(directory, std::move(*held), std::move(*database));
+  Store store(directory, std::move(*held), std::move(*database));
+  if (Done done = store.load(); !done) {
+    return std::unexpected(persist_damage(directory / database_name, done.error()));
+  }
+  return store;
 }
 
 bool Store::may_found(const std::filesystem::path& directory) {
@@ -168,16 +156,7 @@ std::expected<Store, Error> Store::open_stopped(const std::filesystem::path& dir
     return std::unexpected(storage_error("there is no agent data in " + directory.string() +
                                          "; give the --data-dir that it was started with"));
   }
-  auto store = open_file(directory);
-  if (!store) return store;
-  const auto cluster = store->database_.fact("cluster");
-  const auto name = store->database_.fact("name");
-  if (!cluster || !name) return std::unexpected(cluster ? name.error() : cluster.error());
-  if (auto ready = store->prepare({.cluster = cluster->value_or(""), .name = name->value_or("")});
-      !ready) {
-    return std::unexpected(ready.error());
-  }
-  return store;
+  return open_file(directory);
 }
 
 Store::Store(std::filesystem::path directory, io::UniqueFd lock, Database database)
@@ -185,69 +164,64 @@ Store::Store(std::filesystem::path directory, io::UniqueFd lock, Database databa
       lock_(std::move(lock)),
       database_(std::move(database)) {}
 
-std::expected<void, Error> Store::prepare(const Owner& owner) {
-  Done done = database_.run(store_schema);
-  if (done) done = load();
-  if (done) done = check_owner(owner);
-  if (!done) return std::unexpected(persist_damage(database_.path(), done.error()));
+/// The first to open the directory owns it from then on.
+Store::Done Store::claim(const Owner& owner) {
+  if (!owner_.cluster.empty() && owner_.cluster != owner.cluster) {
+    return std::unexpected(other_owner(directory_, "cluster", owner_.cluster, owner.cluster));
+  }
+  if (!owner_.name.empty() && owner_.name != owner.name) {
+    return std::unexpected(other_owner(directory_, "name", owner_.name, owner.name));
+  }
+  if (!owner_.cluster.empty() && !owner_.name.empty()) return {};
   owner_ = owner;
-  return {};
+  return in_transaction([&] {
+    const Done done = fact_table.put(database_, "cluster", owner.cluster);
+    return done ? fact_table.put(database_, "name", owner.name) : done;
+  });
 }
 
-/// The first to open the directory owns it from then on.
-std::expected<void, Error> Store::check_owner(const Owner& owner) {
-  const std::array<std::pair<std::string_view, std::string_view>, 3> expected = {
-      {{"schema", store_schema_version}, {"cluster", owner.cluster}, {"name", owner.name}}};
-  for (const auto& [key, value] : expected) {
-    const auto stored = database_.fact(key);
-    if (!stored) return std::unexpected(stored.error());
-    const std::string found = stored->value_or("");
-    if (found.empty()) {
-      if (auto done = set_fact(key, value); !done) return done;
-    } else if (found != value) {
-      return std::unexpected(other_owner(directory_, key, found, value));
-    }
+std::expected<StoreTables, Error> Store::read_tables() {
+  constexpr std::uint64_t current = migration::store_format;
+  const auto format = migration::format_of(database_, current);
+  if (!format) return std::unexpected(format.error());
+  if (*format == current) return read_store_tables(database_);
+  if (*format > current) {
+    return std::unexpected(migration::later_format_error(database_, *format, current));
   }
-  return {};
+  auto tables = migration::convert_store(database_);
+  if (tables) unwritten_migration_ = *tables;
+  return tables;
 }
 
 Store::Done Store::load() {
-  auto facts = read_undamaged(database_, fact_table);
-  if (!facts) return std::unexpected(facts.error());
-  boot_ = parse_boot(facts->rows["boot"]);
-  log_ = parse_life_id(facts->rows["log"]).value_or(consensus::LogId{});
-  lineage_ = facts->rows["lineage"];
-  is_clone_ = facts->rows["clone"] == "1";
-  key_changes_ = facts->rows["key-changes"];
-  Done done = database_.query("SELECT address FROM peer ORDER BY address", {},
-                              [this](const DatabaseRow& row) {
-                                if (const auto address = parse_address(row.text(0))) {
-                                  peers_.push_back(*address);
-                                }
-                                return Done();
-                              });
-  if (done) done = load_settings();
-  if (!done) return done;
-  auto services = read_undamaged(database_, service_table);
-  if (!services) return std::unexpected(services.error());
-  services_ = std::move(services->rows);
+  auto tables = read_tables();
+  if (!tables) return std::unexpected(tables.error());
+  if (tables->facts.is_damaged) return std::unexpected(checksum_error(database_, fact_table));
+  if (tables->services.is_damaged) return std::unexpected(checksum_error(database_, service_table));
+  auto& facts = tables->facts.rows;
+  owner_ = {.cluster = facts["cluster"], .name = facts["name"]};
+  boot_ = parse_boot(facts["boot"]);
+  log_ = parse_life_id(facts["log"]).value_or(consensus::LogId{});
+  lineage_ = facts["lineage"];
+  is_clone_ = facts["clone"] == "1";
+  key_changes_ = facts["key-changes"];
+  peers_ = std::move(tables->peers);
+  services_ = std::move(tables->services.rows);
+  load_settings(tables->settings);
   return {};
 }
 
 /// Settings that cannot be understood stand in nobody's way: whoever has newer ones tells them.
-Store::Done Store::load_settings() {
-  const auto content = setting_table.read(database_);
-  if (!content) return std::unexpected(content.error());
-  if (content->rows.empty()) return {};
-  auto settings = from_rows({content->rows.begin(), content->rows.end()});
+void Store::load_settings(const CheckedTable::Content& content) {
+  if (content.rows.empty()) return;
+  auto settings = from_rows(content.rows);
   if (!settings) {
     settings_trouble_ = settings.error();
-  } else if (content->is_damaged) {
+  } else if (content.is_damaged) {
     settings_trouble_ = "they fail their checksum";
   } else {
     settings_ = std::move(*settings);
   }
-  return {};
 }
 
 Store::Done Store::set_fact(std::string_view key, std::string_view value) {
@@ -293,16 +267,13 @@ Store::Done Store::replace_rows(const std::string& table, const std::function<Do
   });
 }
 
-/// The first write adds the checksums, so that an older release's file also opens on a full disk.
 Store::Done Store::in_transaction(const std::function<Done()>& fill) {
   Done committed = database_.in_transaction([&] {
-    if (has_checksums_) return fill();
-    for (const CheckedTable& table : {fact_table, setting_table, service_table}) {
-      if (Done done = table.add_checksums(database_); !done) return done;
-    }
-    return fill();
+    if (!unwritten_migration_) return fill();
+    const Done done = migration::write_store(database_, *unwritten_migration_);
+    return done ? fill() : done;
   });
-  if (committed) has_checksums_ = true;
+  if (committed) unwritten_migration_.reset();
   return committed;
 }
 

@@ -13,6 +13,7 @@
 
 #include "base/address.hpp"
 #include "embedded/runtime/storage/database.hpp"
+#include "embedded/runtime/storage/store_tables.hpp"
 #include "protocol/consensus/log.hpp"
 #include "protocol/gossip/settings/cluster_settings.hpp"
 #include "rollcall/error.hpp"
@@ -100,10 +101,10 @@ class Store {
   using Done = Database::Done;
 
   static std::expected<Store, Error> open_file(const std::filesystem::path& directory);
-  Done prepare(const Owner& owner);
-  Done check_owner(const Owner& owner);
+  Done claim(const Owner& owner);
+  std::expected<StoreTables, Error> read_tables();
   Done load();
-  Done load_settings();
+  void load_settings(const CheckedTable::Content& content);
   Done set_fact(std::string_view key, std::string_view value);
   /// Empties a table and fills it again: all of that, or nothing of it.
   Done replace_rows(const std::string& table, const std::function<Done()>& fill);
@@ -112,7 +113,9 @@ class Store {
   std::filesystem::path directory_;
   io::UniqueFd lock_;
   Database database_;
-  bool has_checksums_ = false;
+  /// The tables of a file in an earlier format. The first commit includes them, so such a file also
+  /// opens on a full disk, and stays as it is if it is only read.
+  std::optional<StoreTables> unwritten_migration_;
   std::uint64_t boot_ = 0;
   std::vector<Address> peers_;
   std::optional<gossip::VersionedSettings> settings_;

@@ -150,16 +150,28 @@ TEST_F(StoreTest, RefusesAServiceOrFactThatDecayed) {
   }
 }
 
-TEST_F(StoreTest, TakesTheRowsOfAnOlderReleaseAndGivesThemChecksums) {
-  ASSERT_TRUE(open()->save_services({{"web", "before the roll-back"}}));
-  edit("REPLACE INTO service (id, value) VALUES ('web', 'after it')");
+TEST_F(StoreTest, RefusesARowWithoutAChecksum) {
+  for (const char* const checksum : {"NULL", "0"}) {
+    std::filesystem::remove_all(path());
+    ASSERT_TRUE(open()->save_services({{"web", "10.0.0.33"}}));
+    // A decayed byte does not care for the column's constraint.
+    edit((std::string("ALTER TABLE service RENAME TO whole;"
+                      "CREATE TABLE service AS SELECT id, value, ") +
+          checksum + " AS checksum FROM whole")
+             .c_str());
 
-  ASSERT_EQ(refusal(), "opened");
-  EXPECT_EQ(open()->services().at("web"), "after it");
+    EXPECT_TRUE(refusal().contains("a stored service fails its checksum")) << checksum;
+  }
+}
 
-  ASSERT_TRUE(open()->save_boot(2));
-  edit("UPDATE service SET value = 'decayed'");
-  EXPECT_TRUE(refusal().contains("a stored service fails its checksum"));
+TEST_F(StoreTest, RefusesALaterFormat) {
+  ASSERT_TRUE(open());
+  edit("PRAGMA user_version = 3; DROP TABLE fact");
+
+  EXPECT_EQ(refusal(), (path() / "rollcall.db").string() +
+                           " has format 3, which a later version of rollcall wrote; this one reads "
+                           "formats up to 2; start that later version");
+  EXPECT_FALSE(std::filesystem::exists(path() / "rollcall.db.damaged"));
 }
 
 TEST_F(StoreTest, KeepsNoMorePeersThanItsLimit) {

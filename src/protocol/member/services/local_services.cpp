@@ -28,7 +28,7 @@ void inherit_deadline(OwnCheck& one, const OwnCheck& old, Instant now) {
 void LocalServices::start() {
   checked_at_ = context_.node().config().advertise;
   services_ = store_.load();
-  waiting_drains_.load(services_);
+  waiting_drains_.load();
   const std::string whole(whole_member_id);
   services_.try_emplace(whole, Service{.id = whole, .name = "member"}, false);
   const auto until = find("")->service.annotations.extract(std::string(gossip::restart_tag));
@@ -89,8 +89,6 @@ void LocalServices::resume_checks(OwnService& own, bool was_planned) {
         one.note = expiry_note(one);
       }
     } else if (one.has_ttl()) {
-      // Version 0.2 stored no deadline.
-      if (one.due == never && renew_ttl(one)) store_.put(own);
       ttls_.set({own.service.id, one.id}, one.due);
     }
   }

@@ -3,7 +3,6 @@
 #include "protocol/member/services/local_services.hpp"
 
 #include "protocol/member/local_member_test.hpp"
-#include "protocol/wire/tags.hpp"
 
 namespace rollcall::member {
 namespace {
@@ -130,18 +129,6 @@ TEST_F(LocalMemberTest, AHeartbeatDoesNotWaitForTheDisk) {
   run_for(5s);
   EXPECT_EQ(outcome(give(ReportService{"checkout-api", Health::passing, ""})), "done");
   EXPECT_TRUE(writing_) << "its deadline";
-}
-
-TEST_F(LocalMemberTest, ARowOfVersion02KeepsItsHealthAndTheIdOfItsCheck) {
-  disk_["checkout-api"] = as_text(wire::encode_tags({{"name", "checkout-api"},
-                                                     {"ttl", "10s"},
-                                                     {"health", "warning"},
-                                                     {"meta.consul-check-id", "heartbeat"}})
-                                      .value());
-  restart_after(1s);
-  EXPECT_EQ(health(), Health::warning);
-  give(ReportCheck{"checkout-api", "heartbeat", Health::passing, "up"});
-  EXPECT_EQ(state(), "passing: up");
 }
 
 TEST_F(LocalMemberTest, NotesNeverCrowdOutServices) {

@@ -10,11 +10,11 @@
 namespace rollcall::member {
 namespace {
 
-/// Version 0.2 ignores such a row, and would take any other for a registered service.
+/// The row with the state of a service whose definition is in the configuration.
 constexpr std::string_view configured_prefix = "rollcall.configured.";
 /// The annotation of a row with Tenure::held.
 constexpr const char* held_key = "held";
-/// The row of a WaitingDrain, which older builds ignore, and the annotation with its end.
+/// The row of a WaitingDrain, and the annotation with its end.
 constexpr std::string_view drain_prefix = "rollcall.drained.";
 constexpr const char* until_key = "until";
 
@@ -28,17 +28,6 @@ std::string row_key(const std::string& id, bool is_configured) {
 
 std::string due_key(const OwnCheck& one) {
   return "due." + one.id;
-}
-
-/// Version 0.2 had one check, and kept the id that a client of Consul gave it in the meta.
-void name_only_check(OwnService& own) {
-  const OwnCheck& only = own.checks.front();
-  const auto id = own.service.meta.find("consul-check-id");
-  if (id == own.service.meta.end() || id->second.empty() || id->second.size() > 200) return;
-  if (own.checks.size() > 1 || !(only.is_active() || only.has_ttl())) return;
-  own.checks.front().id = id->second;
-  own.checks.insert(own.checks.begin(), {{.health = Health::passing}});
-  own.service.meta.erase(id);
 }
 
 }  // namespace
@@ -56,7 +45,6 @@ OwnServices ServiceStore::load() const {
       if (due) one.stored_due = one.due = context_.deadline_in(due.mapped(), one.ttl);
     }
     if (own.service.annotations.erase(held_key) > 0) own.tenure = Tenure::held;
-    name_only_check(own);
     if (fits(own.service)) services.emplace(id, std::move(own));
   }
   return services;

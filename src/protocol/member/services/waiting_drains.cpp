@@ -10,14 +10,8 @@
 
 namespace rollcall::member {
 
-void WaitingDrains::load(const OwnServices& registered) {
-  for (const auto& [id, drain] : store_.load_drains()) {
-    if (registered.contains(id)) {
-      store_.erase_drain(id);
-    } else {
-      put(id, drain);
-    }
-  }
+void WaitingDrains::load() {
+  for (const auto& [id, drain] : store_.load_drains()) put(id, drain);
   end_expired();
 }
 

@@ -22,8 +22,7 @@ class WaitingDrains {
 
   WaitingDrains(Context& context, ServiceStore& store) : context_(context), store_(store) {}
 
-  /// The row of a service in `registered` is newer: an older build has written it.
-  void load(const OwnServices& registered);
+  void load();
   /// Keeps the drain of a service that is being removed, if it has one.
   void keep(const Service& service);
   /// Removes the drain of that id, and returns its reason.
