@@ -81,7 +81,8 @@ class ReleasedData:
             *prefix, PROGRAM, "agent", "--cluster", "shop", "--name", name, "--http", agent.http,
             "--bind", f"{agent.host}:19420", "--key-file", self.files / "cluster.key",
             "--token-file", self.files / "tokens", "--identity-file",
-            self.files / f"{name}.identity", "--data-dir", self.files / name, *seeds, *flags)
+            self.files / f"{name}.identity", "--data-dir", self.files / name, *seeds, *flags,
+            *(f"--config={file}" for file in self.files.glob(f"{name}.yaml")))
             for name, agent in zip(names, agents)]
         for agent, process in zip(agents, processes):
             agent.await_answer("/readyz?for=serving", process)
@@ -193,3 +194,13 @@ class Release03(ReleasedData, unittest.TestCase):
 
 class Release04(ReleasedData, unittest.TestCase):
     commit, keeps_history = "60cb6325", True
+
+    def test_a_database_that_was_found_damaged_stays_refused(self):
+        (self.files / "raft.db.damaged").rename(self.files / "n1/raft.db.damaged")
+        before = (self.files / "n1/raft.db").read_bytes()
+
+        rescue = self.rig.run(PROGRAM, "recover", "--data-dir", self.files / "n1")
+
+        self.assertEqual(rescue.wait(PATIENCE), 1)
+        self.assertIn("vote fail their checksum, according to raft.db.damaged", rescue.said())
+        self.assertTrue((self.files / "n1/raft.db").read_bytes() == before)
