@@ -26,15 +26,10 @@ std::string uuid_of(const std::string& id) {
   return uuid;
 }
 
-/// In the meta of a service whose member has version 0.2.
-constexpr std::string_view check_id_key = "consul-check-id";
-
 /// An object also where there is nothing in it.
 Json object_of(const Tags& tags) {
   Json json = Json::object();
-  for (const auto& [key, value] : tags) {
-    if (key != check_id_key) json[key] = value;
-  }
+  for (const auto& [key, value] : tags) json[key] = value;
   return json;
 }
 
@@ -186,10 +181,8 @@ Json service_checks_json(const Member& member, const Service& service) {
     list.push_back(check_json(member, service, drain, "maintenance"));
   }
   if (has_unnamed_check(member, service)) {
-    const auto own = service.meta.find(check_id_key);
-    const NamedCheck one{.id = own == service.meta.end() ? usual_check_id(service.id) : own->second,
-                         .health = service.health,
-                         .note = service.note};
+    const NamedCheck one{
+        .id = usual_check_id(service.id), .health = service.health, .note = service.note};
     list.push_back(check_json(member, service, one,
                               discovery::has_check(service) ? consul_type(service.check) : ""));
   }
