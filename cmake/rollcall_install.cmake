@@ -19,15 +19,7 @@ install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT license)
 list(TRANSFORM library_rooms PREPEND rollcall_ OUTPUT_VARIABLE room_targets)
 install(DIRECTORY include/rollcall DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT library
         FILES_MATCHING PATTERN "*.hpp" PATTERN "*.h")
-# Releases up to 0.3.0 call the gossip library "core", and a program's build may name it.
-add_library(rollcall_core INTERFACE)
-set_target_properties(rollcall_core PROPERTIES EXPORT_NAME core)
-target_link_libraries(rollcall_core INTERFACE rollcall_gossip)
-file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/former")
-file(CREATE_LINK librollcall_gossip.a "${PROJECT_BINARY_DIR}/former/librollcall_core.a" SYMBOLIC)
-install(FILES "${PROJECT_BINARY_DIR}/former/librollcall_core.a" DESTINATION "${CMAKE_INSTALL_LIBDIR}"
-        COMPONENT library)
-install(TARGETS rollcall_library rollcall_client_only rollcall_core ${room_targets}
+install(TARGETS rollcall_library rollcall_client_only ${room_targets}
         EXPORT rollcall_targets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT library)
 install(EXPORT rollcall_targets FILE rollcallTargets.cmake NAMESPACE rollcall:: DESTINATION "${package_dir}"
         COMPONENT library)

@@ -7,7 +7,3 @@ project(app LANGUAGES CXX)
 find_package(rollcall 0.2 REQUIRED)
 add_executable(app hello.cpp)
 target_link_libraries(app PRIVATE rollcall::rollcall)
-
-# Releases up to 0.3.0 installed this target and this archive.
-find_library(former_archive rollcall_core REQUIRED)
-target_link_libraries(app PRIVATE rollcall::core "${former_archive}")
