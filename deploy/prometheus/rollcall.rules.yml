@@ -7,11 +7,8 @@ groups:
   - name: rollcall
     rules:
       - alert: RollcallMemberFailed
-        # Agents before 0.3 lack the second metric.
         expr: >-
-          max by (job) (
-            rollcall_members{state="failed"} - ignoring (state) rollcall_short_lived_members_failed
-            or ignoring (state) rollcall_members{state="failed"}) > 0
+          max by (job) (rollcall_members{state="failed"} - ignoring (state) rollcall_short_lived_members_failed) > 0
         labels: {severity: critical}
         annotations:
           summary: "Members that have failed: {{ $value }}"

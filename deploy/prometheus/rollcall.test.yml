@@ -25,6 +25,7 @@ tests:
       - {series: 'up{job="rollcall",instance="a"}', values: "1x40"}
       - {series: 'up{job="rollcall",instance="b"}', values: "1 1 0x38"}
       - {series: 'rollcall_members{job="rollcall",instance="a",state="failed"}', values: "0 0 1x38"}
+      - {series: 'rollcall_short_lived_members_failed{job="rollcall",instance="a"}', values: "0x40"}
       - {series: 'rollcall_members{job="rollcall",instance="a",state="alive"}', values: "3 3 2x38"}
       - {series: 'rollcall_members{job="rollcall",instance="c",state="alive"}', values: "3 3 2x38"}
     alert_rule_test:
