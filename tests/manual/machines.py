@@ -36,6 +36,16 @@ def run(*command: str) -> None:
     subprocess.run(command, check=True, stdin=subprocess.DEVNULL)
 
 
+def change_version(program: pathlib.Path, version: str) -> None:
+    """Edits this copy of rollcall so that it claims another version, of the same length."""
+    def claimed() -> bytes:
+        return subprocess.check_output([program, "--version"]).split()[1]
+
+    program.write_bytes(program.read_bytes().replace(claimed() + b"\0", version.encode() + b"\0"))
+    if claimed() != version.encode():
+        raise SystemExit(f"cannot change the version in {program}")
+
+
 @contextlib.contextmanager
 def network_of(pid: int) -> Iterator[None]:
     """What this thread connects meanwhile, it connects from there."""

@@ -21,7 +21,7 @@ from collections.abc import Sequence
 from typing import Any
 
 import isolated
-from machines import SOURCE, Machines
+from machines import SOURCE, Machines, change_version
 
 PROGRAM = "/root/rollcall-new"
 WRITER = """
@@ -287,8 +287,22 @@ def failed_upgrade(operator: Operator, names: list[str]) -> None:
     fail_in_the_middle(operator, names)
 
 
+def skipped_release(operator: Operator, names: list[str]) -> None:
+    """A running agent of 0.3.0 stops the upgrade before it begins. The refusal's advice works."""
+    operator.type(f"cp {PROGRAM} old")
+    change_version(operator.machines.all["db1"].files("/root/old"), "0.3.0")
+    operator.write_inventory([{"name": names[0], "program": "/root/old"}])
+    operator.cluster("up")
+    operator.write_inventory(names[:1])
+    expect(operator.cluster("upgrade", code=1), f"{names[0]} runs 0.3.0", "upgrade to 0.4.0 first")
+    operator.type("cmp old /usr/local/bin/rollcall && test ! -e /etc/rollcall/.restart")
+    operator.cluster("down")
+    roll_out(operator, names)
+
+
 SCENARIOS = {"broken_setup": broken_setup, "late_setup": late_setup, "upgrade": rolling_upgrade,
-             "interrupted_upgrade": interrupted_upgrade, "failed_upgrade": failed_upgrade}
+             "interrupted_upgrade": interrupted_upgrade, "failed_upgrade": failed_upgrade,
+             "skipped_release": skipped_release}
 
 
 def inside(options: argparse.Namespace, place: pathlib.Path) -> None:

@@ -24,7 +24,8 @@ TEST_P(RemoteClusterTest, EndsUpToDateWithoutAFailedMember) {
 
 INSTANTIATE_TEST_SUITE_P(OverSsh, RemoteClusterTest,
                          testing::Values("broken_setup", "late_setup", "upgrade",
-                                         "interrupted_upgrade", "failed_upgrade"),
+                                         "interrupted_upgrade", "failed_upgrade",
+                                         "skipped_release"),
                          [](const auto& scenario) { return std::string(scenario.param); });
 
 }  // namespace

@@ -1,6 +1,8 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <cstring>
+#include <format>
 #include <thread>
 
 #include "cli/cluster/remote/host_files.hpp"
@@ -10,6 +12,9 @@ namespace rollcall::cli {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+
+/// The oldest release whose agents form one cluster with those of this one.
+constexpr const char* previous_release = "0.4.0";
 
 /// Why no other host may be restarted now; empty: it is ready.
 std::string not_ready(const SeenHost& host, std::size_t hosts) {
@@ -33,6 +38,22 @@ terminal::Failure stopped(const std::string& host, const std::string& why) {
   return {.what = "cluster upgrade",
           .why = host + ": " + why,
           .todo = "no further host was touched; correct that, and run the same command again"};
+}
+
+/// A new agent would not start beside an agent that is older than the previous release.
+terminal::Outcome<void> check_versions(const SeenHosts& hosts) {
+  for (const SeenHost& host : hosts) {
+    const std::string& version = host.facts->version;
+    if (version.empty() || strverscmp(version.c_str(), previous_release) >= 0) continue;
+    return std::unexpected(terminal::Failure{
+        .what = "cluster upgrade",
+        .why = std::format("{} runs {}, and a running cluster can only be upgraded from {}",
+                           host.host->name, version, previous_release),
+        .todo = std::format("upgrade to {} first, with that release's rollcall; or stop all agents "
+                            "with 'cluster down', and start the new ones with 'cluster up'",
+                            previous_release)});
+  }
+  return {};
 }
 
 }  // namespace
@@ -93,6 +114,7 @@ terminal::Outcome<void> RemoteCluster::upgrade(const Names& names, std::chrono::
   if (auto checked = choose_configs(all); !checked) return checked;
   look(all);
   if (auto seen = result_of(all, "upgrade"); !seen) return seen;
+  if (auto versions = check_versions(all); !versions) return versions;
   if (auto configs = choose_configs(all); !configs) return configs;
 
   SeenHosts turns;
