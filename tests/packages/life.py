@@ -204,3 +204,21 @@ def purge(lan: machines.Lan) -> None:
     left = do(db3, "find / -xdev -name '*rollcall*' -not -path '/root/*' -not -path '/run/*' "
                    "-not -path '/proc/*' -not -path '/var/log/*'")
     check(not left, f"purge left these files:\n{left}")
+
+
+def skip_a_release(lan: machines.Lan) -> None:
+    """A running agent of 0.3.0 is not replaced, whatever is installed. A stopped one is."""
+    db3 = lan.all["db3"]
+    do(db3, "dpkg -i rollcall_*.deb\n"
+            "rollcall init\n"
+            "cp /usr/bin/rollcall installed")
+    machines.change_version(db3.files("/usr/bin/rollcall"), "0.3.0")
+    do(db3, "systemctl start rollcall\n"
+            "mv installed /usr/bin/rollcall")
+    before = agent_of(db3)["Pid"]
+    told = do(db3, "dpkg -i next/rollcall_*.deb", code=1)
+    expect(told, "this machine runs 0.3.0")
+    expect(told, "upgrade to 0.4.0 first, or stop all agents")
+    check(agent_of(db3)["Pid"] == before, "the agent was restarted")
+    do(db3, "systemctl stop rollcall\n"
+            "dpkg -i next/rollcall_*.deb")

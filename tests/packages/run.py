@@ -22,11 +22,10 @@ import unit  # noqa: E402
 
 STEPS = [life.install, life.begin, life.simulate, life.change_the_key, life.upgrade,
          life.upgrade_all_at_once, life.upgrade_with_a_configuration_that_is_refused,
-         life.start_with_files_of_root, life.remove, life.purge]
+         life.start_with_files_of_root, life.remove, life.purge, life.skip_a_release]
 UNIT_STEPS = [life.install, life.begin, unit.find_the_token, unit.keep_the_token_from_others,
               unit.reload_a_bad_file, unit.run_a_handler, unit.choose_the_signal,
-              unit.start_with_an_unreadable_key, unit.stop_a_job_before_its_agent,
-              unit.keep_granted_privileges]
+              unit.start_with_an_unreadable_key, unit.stop_a_job_before_its_agent]
 
 
 def inside(options: argparse.Namespace, place: pathlib.Path) -> None:

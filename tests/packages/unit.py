@@ -104,21 +104,19 @@ def run_a_handler(lan: Lan) -> None:
 
 
 def choose_the_signal(lan: Lan) -> None:
-    """A restart is SIGUSR2 (12) for an agent that handles it; all else is SIGTERM (15)."""
+    """A restart is SIGUSR2 (12), and a stop is SIGTERM (15)."""
     db1 = lan.all["db1"]
-    check(bool(int(agent_of(db1)["SigBlk"], 16) & 0x800), "the unit takes the agent for an old one")
     db1.files("/run/recorder").write_text(RECORDER)
     signals = db1.files("/run/signals")
-    for handled, expected in (("12 15", "up 12 up 15 "), ("15", "up 15 up 15 ")):
-        do(db1, "chmod 644 /run/recorder; install -o rollcall /dev/null /run/signals\n"
-                f"sed '/^Type=/d; s,^ExecStart=.*,ExecStart=perl /run/recorder {handled},' "
-                "/lib/systemd/system/rollcall.service >/run/systemd/system/recorder.service\n"
-                "systemctl daemon-reload")
-        for count, verb in enumerate(("start", "try-restart"), 1):
-            do(db1, f"systemctl {verb} recorder")
-            wait_until(lambda: signals.read_text().count("up") == count, f"{verb} does nothing")
-        do(db1, "systemctl stop recorder")
-        expect(signals.read_text(), expected)
+    do(db1, "chmod 644 /run/recorder; install -o rollcall /dev/null /run/signals\n"
+            "sed '/^Type=/d; s,^ExecStart=.*,ExecStart=perl /run/recorder 12 15,' "
+            "/lib/systemd/system/rollcall.service >/run/systemd/system/recorder.service\n"
+            "systemctl daemon-reload")
+    for count, verb in enumerate(("start", "try-restart"), 1):
+        do(db1, f"systemctl {verb} recorder")
+        wait_until(lambda: signals.read_text().count("up") == count, f"{verb} does nothing")
+    do(db1, "systemctl stop recorder")
+    expect(signals.read_text(), "up 12 up 15 ")
 
 
 def stop_a_job_before_its_agent(lan: Lan) -> None:
@@ -147,15 +145,3 @@ def stop_a_job_before_its_agent(lan: Lan) -> None:
     do(db2, "systemctl start rollcall\nrollcall health ready --wait 1m\n"
             "rollcall service resume --all")
     wait(lan)
-
-
-def keep_granted_privileges(lan: Lan) -> None:
-    """Handlers that use sudo still can after an upgrade from a unit without a sandbox."""
-    db2 = lan.all["db2"]
-    drop_ins = "/etc/systemd/system/rollcall.service.d"
-    do(db2, "sed -i '/^# The sandbox/,/^$/d' /lib/systemd/system/rollcall.service\n"
-            f"mkdir {drop_ins}\n"
-            f"printf '[Service]\\nNoNewPrivileges=no\\n' >{drop_ins}/override.conf\n"
-            "dpkg -i next/rollcall_*.deb")
-    wait(lan)
-    check(not is_sandboxed(db2) and agent_of(db2)["NoNewPrivs"] == "0", "privileges are lost")
