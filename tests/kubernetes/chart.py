@@ -13,7 +13,7 @@ from box import SOURCE, expect, run
 from kube import Object
 from members import CHART
 
-RELEASED_COMMIT = "5ef8bc01"
+COMMITS = {"0.3.0": "5ef8bc01", "0.4.0": "60cb6325"}
 # A value, and what the refusal must name.
 BAD_VALUES = {"replica=3": "'replica'", "replicas=0": "/replicas", "ipv6=no": "/ipv6",
               "storage.size=1GB": "/storage/size", "image.pullPolicy=never": "/image/pullPolicy",
@@ -30,13 +30,13 @@ BAD_VALUES = {"replica=3": "'replica'", "replicas=0": "/replicas", "ipv6=no": "/
               "commonLabels.app=shop": "commonLabels.app"}
 
 
-def released(place: pathlib.Path) -> str:
-    """Unpacks the chart of 0.3.0 below `place`."""
+def released(place: pathlib.Path, version: str = "0.4.0") -> str:
+    """Unpacks that release's chart below `place`."""
     archive = place / "released.tar"
     run("git", "-c", f"safe.directory={SOURCE}", "archive", f"--output={archive}",
-        "--prefix=released/", f"{RELEASED_COMMIT}:deploy/helm/rollcall", cwd=SOURCE)
+        f"--prefix=chart-{version}/", f"{COMMITS[version]}:deploy/helm/rollcall", cwd=SOURCE)
     run("tar", "--extract", f"--file={archive}", cwd=place)
-    return str(place / "released")
+    return str(place / f"chart-{version}")
 
 
 def parent_of(dependency: str, place: pathlib.Path) -> str:

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Checks where the real scheduler puts the chart's pods, and upgrades from the chart of 0.3.0.
+"""Checks where the real scheduler puts the chart's pods, and upgrades from the chart of 0.4.0.
 
 It needs root, micromamba and the git history. The nodes are only objects, so it needs no build.
 The last run's logs stay in build/kubernetes/placement-logs.
@@ -127,40 +127,57 @@ def identities() -> dict[str, str]:
     return {f"{kind}/{name}": uid for kind, name, uid in map(str.split, found.splitlines())}
 
 
-def check_upgrade(nodes: str, *values: str, reuse: bool = False, nested: bool = False) -> None:
-    """The second upgrade finds the new chart's objects, and must decide as the first one did."""
-    old, new = chart.released(node.HOME), CHART
-    if nested:
-        old, new = chart.parent_of(old, node.HOME), chart.parent_of(new, node.HOME)
+def check_upgrade(nodes: str, *, first: str = "0.4.0", reuse: bool = False,
+                  nested: bool = False) -> None:
+    """Installs the chart of `first`, and upgrades to that of 0.4.0 and then twice to this one.
+
+    A release keeps the names, the spread and, with --reuse-values, the defaults of its first chart.
+    """
+    charts = [chart.released(node.HOME, first), chart.released(node.HOME), CHART]
+    oldest, old, new = (chart.parent_of(one, node.HOME) if nested else one for one in charts)
+    flags = ["--reuse-values"] if reuse else []
+    name = "shop-rollcall" if nested and first == "0.4.0" else "shop"
     control_plane.reset(nodes)
-    helm("install", "shop", old, *values)
-    running_nodes("shop")
-    before, first_pods = identities(), kube.pods("shop")
+    helm("install", "shop", oldest)
+    running_nodes(name)
+    helm("upgrade", "shop", old, *flags)
+    running_nodes(name)
+    before, first_pods = identities(), kube.pods(name)
     for _ in range(2):
-        serving = kube.pods("shop").values()
-        helm("upgrade", "shop", new, *(["--reuse-values"] if reuse else values))
+        serving = kube.pods(name).values()
+        helm("upgrade", "shop", new, *flags)
         expect(identities() == before, f"{before} became {identities()}")
-        for service in ("shop", "shop-api"):
+        for service in (name, f"{name}-api"):
             selector = kube.get(f"{kube.NAMESPACE}/services/{service}")["spec"]["selector"]
             expect(all(chart.selects(selector, pod) for pod in serving),
                    f"{service} drops the pods that are not replaced yet")
-        running_nodes("shop")
-    for name, pod in kube.pods("shop").items():
+        running_nodes(name)
+    for pod_name, pod in kube.pods(name).items():
         for field in ("securityContext", "volumes"):
-            expect(pod["spec"][field] == first_pods[name]["spec"][field], f"{field} has changed")
-    helm("rollback", "shop", "1")
-    running_nodes("shop")
+            expect(pod["spec"][field] == first_pods[pod_name]["spec"][field],
+                   f"{field} has changed")
+    helm("rollback", "shop", "2")
+    running_nodes(name)
 
 
-def check_upgrade_after_drains() -> None:
-    nodes = "node1 node2 node3"
-    control_plane.reset(nodes)
-    helm("install", "shop", chart.released(node.HOME))
+def check_skipped_release() -> None:
+    """The refusal changes nothing, and its advice works."""
+    control_plane.reset("node1 node2 node3")
+    helm("install", "shop", chart.released(node.HOME, "0.3.0"))
     running_nodes("shop")
-    expect(has_majority_in_one(drain_each("shop", nodes)[-1]), "there is nothing to repair")
+    before, path = identities(), f"{kube.APPS}/statefulsets/shop"
+    running = kube.get(path)["spec"]
+    try:
+        helm("upgrade", "shop", CHART)
+    except Failed as error:
+        expect("upgrade to 0.4.0 first" in str(error), f"the refusal has no advice: {error}")
+    expect(kube.get(path)["spec"] == running, "running agents of 0.3.0 are replaced")
+    kube.kubectl("scale", "statefulset", "shop", "--replicas=0")
+    eventually("the pods are gone", lambda: not kube.get(path)["status"]["replicas"],
+               SETTLE_SECONDS)
     helm("upgrade", "shop", CHART)
-    expect(not has_majority_in_one(running_nodes("shop")), "the upgrade left a shared node")
-    expect_drains_to_keep_nodes_apart("shop", nodes)
+    expect(len(running_nodes("shop")) == running["replicas"], "the members do not start again")
+    expect(identities() == before, f"{before} became {identities()}")
 
 
 CHECKS: dict[str, Callable[[], None]] = {
@@ -170,12 +187,12 @@ CHECKS: dict[str, Callable[[], None]] = {
     "required-zones": check_required_zones,
     "required-nodes": check_required_nodes,
     "small-clusters": check_small_clusters,
-    "upgrade-one-node": partial(check_upgrade, "node1"),
-    "upgrade-one-worker": partial(check_upgrade, "control node1", reuse=True),
-    "upgrade-two-workers": partial(check_upgrade, "control node1 node2"),
-    "upgrade-five-members": partial(check_upgrade, "control a1 b1 c1", "--set=replicas=5"),
+    "upgrade": partial(check_upgrade, "control a1 b1 c1"),
     "upgrade-dependency": partial(check_upgrade, "node1 node2 node3", nested=True),
-    "upgrade-after-drains": check_upgrade_after_drains,
+    "upgrade-recorded-spread": partial(check_upgrade, "control node1 node2", first="0.3.0"),
+    "upgrade-reused-values": partial(check_upgrade, "control node1", first="0.3.0", reuse=True),
+    "upgrade-former-name": partial(check_upgrade, "node1 node2 node3", first="0.3.0", nested=True),
+    "skipped-release": check_skipped_release,
 }
 
 

@@ -81,7 +81,7 @@ def check(api: Api) -> None:
 
 
 def check_from_released_chart(api: Api) -> None:
-    """Only the chart is that of 0.3.0; scripts/upgrade_test covers its program."""
+    """Only the chart is that of 0.4.0; scripts/upgrade_test covers its program."""
     tag = kube.pod(NAMES[0])["spec"]["containers"][0]["image"].rpartition(":")[2]
     kube.command("helm", "upgrade", "rollcall", chart.released(node.HOME), f"--set=image.tag={tag}")
     kube.kubectl("rollout", "status", "statefulset/rollcall")

@@ -42,7 +42,7 @@ CHECKS: dict[str, Callable[[Api], None]] = {
     "failover": lambda api: failover.check(api, failover.GROUP_LEAD),
     "failover-python": lambda api: failover.check(api, failover.PYTHON),
     "roll": roll.check,
-    "roll-from-0.3.0": roll.check_from_released_chart,
+    "roll-from-0.4.0": roll.check_from_released_chart,
     "readiness": readiness.check,
     "recovery": recovery.check,
 }

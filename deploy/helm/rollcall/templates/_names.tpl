@@ -59,25 +59,11 @@ app.kubernetes.io/name: {{ include "rollcall.name" . | quote }}
 {{- toYaml $labels }}
 {{- end }}
 
-{{- /*
-What selects the members. A parent's pods may have the label `app: RELEASE`, so a dependency needs a
-second label. The pods of 0.3.0 lack it, and must stay in the Services until they are replaced.
-*/ -}}
+{{- /* What selects the members. A parent's pods may have the label `app: RELEASE`, so a dependency needs a second label. */ -}}
 {{- define "rollcall.selector" }}
-{{- $name := include "rollcall.fullname" . }}
-{{- $selector := dict "app" $name }}
+{{- $selector := dict "app" (include "rollcall.fullname" .) }}
 {{- if not .Chart.IsRoot }}
-  {{- /* An update replaces this pod last. */}}
-  {{- $pod := lookup "v1" "Pod" .Release.Namespace (printf "%s-0" $name) }}
-  {{- $members := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-  {{- if not (or (include "rollcall.isFrom030" $pod) (include "rollcall.isFrom030" $members)) }}
-    {{- $_ := set $selector "app.kubernetes.io/component" "rollcall-member" }}
-  {{- end }}
+  {{- $_ := set $selector "app.kubernetes.io/component" "rollcall-member" }}
 {{- end }}
 {{- toYaml $selector }}
-{{- end }}
-
-{{- /* Takes the result of a lookup. Not empty if the chart of 0.3.0 made that object. */ -}}
-{{- define "rollcall.isFrom030" }}
-{{- if and . (not (dig "metadata" "labels" "app.kubernetes.io/component" "" .)) }}yes{{ end }}
 {{- end }}

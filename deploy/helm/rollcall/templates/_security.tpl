@@ -4,8 +4,8 @@ SPDX-License-Identifier: Apache-2.0
 */ -}}
 
 {{- /*
-Takes the root and the name of a security context in the values. An upgrade from 0.3.0 with
---reuse-values hides the defaults in values.yaml, so they are repeated here.
+Takes the root and the name of a security context in the values. The defaults in values.yaml are repeated
+here, because --reuse-values hides them at every upgrade of a release that was installed with 0.3.0.
 */ -}}
 {{- define "rollcall.securityContext" }}
 {{- $values := (first .).Values }}

@@ -3,7 +3,7 @@ SPDX-FileCopyrightText: The rollcall authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- /* The pod's topologySpreadConstraints. `spread` is missing after --reuse-values from 0.3.0. */ -}}
+{{- /* The pod's topologySpreadConstraints. --reuse-values hides `spread` in a release that was installed with 0.3.0. */ -}}
 {{- define "rollcall.spread" }}
 {{- $spread := .Values.spread | default dict }}
 {{- $nodes := include "rollcall.inheritedSpread" . | default $spread.nodes | default "auto" -}}
@@ -36,45 +36,12 @@ SPDX-License-Identifier: Apache-2.0
 {{- end }}
 
 {{- /*
-What replaces `auto` in a release whose members shared a node under the chart of 0.3.0; otherwise empty.
-`auto` also counts nodes that never take a member, such as a control plane, so that upgrade might not
-complete. The StatefulSet records the choice for later upgrades.
+What replaces `auto` in a release whose StatefulSet has the annotation rollcall/spread-nodes; otherwise empty.
+The chart of 0.4.0 set it where members shared a node, and `auto` might leave one of them pending.
 */ -}}
 {{- define "rollcall.inheritedSpread" }}
 {{- if eq ((.Values.spread | default dict).nodes | default "auto") "auto" }}
   {{- $members := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "rollcall.fullname" .) }}
-  {{- if include "rollcall.isFrom030" $members }}
-    {{- $used := list }}
-    {{- range until (int $members.spec.replicas) }}
-      {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $members.metadata.name .) }}
-      {{- with dig "spec" "nodeName" "" $pod }}{{ $used = append $used . }}{{ end }}
-    {{- end }}
-    {{- $nodes := uniq $used }}
-    {{- if lt (len $nodes) (len $used) }}
-      {{- /* Only this case needs the right to list nodes: are there just two, or did a drain cause it? */}}
-      {{- if eq (len $nodes) 2 }}
-        {{- $nodes = concat $nodes (include "rollcall.untaintedNodes" . | fromJsonArray) | uniq }}
-      {{- end }}
-      {{- ge (len $nodes) 3 | ternary "required" "preferred" }}
-    {{- end }}
-  {{- else }}
-    {{- dig "metadata" "annotations" "rollcall/spread-nodes" "" $members }}
-  {{- end }}
+  {{- dig "metadata" "annotations" "rollcall/spread-nodes" "" $members }}
 {{- end }}
-{{- end }}
-
-{{- /* The names of the nodes that match nodeSelector and have no lasting taint, as JSON. */ -}}
-{{- define "rollcall.untaintedNodes" }}
-{{- $names := list }}
-{{- range $node := (lookup "v1" "Node" "" "").items }}
-  {{- $fits := true }}
-  {{- range dig "spec" "taints" list $node }}
-    {{- $fits = and $fits (or (eq .effect "PreferNoSchedule") (hasPrefix "node.kubernetes.io/" .key)) }}
-  {{- end }}
-  {{- range $key, $value := $.Values.nodeSelector }}
-    {{- $fits = and $fits (eq (dig "metadata" "labels" $key nil $node) $value) }}
-  {{- end }}
-  {{- if $fits }}{{ $names = append $names $node.metadata.name }}{{ end }}
-{{- end }}
-{{- toJson $names }}
 {{- end }}

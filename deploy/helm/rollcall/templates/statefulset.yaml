@@ -4,6 +4,12 @@ SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- $name := include "rollcall.fullname" . }}
 {{- $secret := .Values.secretName | default $name }}
+{{- /* A new agent would not start beside agents before 0.4.0, whose charts did not set this label. */}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and .Release.IsUpgrade (dig "status" "replicas" 0 $installed)
+           (not (dig "metadata" "labels" "app.kubernetes.io/component" "" $installed)) }}
+  {{- fail (printf "the StatefulSet %s runs an older release, and a running cluster can only be upgraded from 0.4.0; upgrade to 0.4.0 first, or stop all agents with 'kubectl scale statefulset %s --replicas=0' and upgrade once its pods are gone" $name $name) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
