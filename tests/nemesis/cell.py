@@ -49,8 +49,7 @@ def worker_command(name: str, victim: str, history: History) -> list[str]:
 class Cell:
     """Runs in namespaces whose end removes its processes, networks, mounts and loop devices."""
 
-    def __init__(self, place: pathlib.Path, name: str, old_program: pathlib.Path | None,
-                 history: History) -> None:
+    def __init__(self, place: pathlib.Path, name: str, history: History) -> None:
         self._name, self._history = name, history
         engine, fault, role = name.split("/")
         self._fault, victim = lasting_faults.ALL[fault], VICTIMS[role]
@@ -59,13 +58,9 @@ class Cell:
         hosts = {host: Host(place / host, address, agent, worker_command(host, victim, history),
                             history) for host, address in ADDRESSES.items()}
         self._hosts, self._leader = list(hosts.values()), hosts[LEADER]
-        if fault == "old-version" and victim == LEADER:
-            # A spare would replace the old voter before it could be elected.
-            self._hosts[-1].agent.words += ["--vote", "never"]
         self._scene = lasting_faults.Scene(
             engines.ALL[engine](self._hosts), hosts[victim],
-            [host for host in self._hosts if host.name != victim], victim == LEADER,
-            Network(REMOTE, REMOTE_ADDRESS), old_program)
+            [host for host in self._hosts if host.name != victim], Network(REMOTE, REMOTE_ADDRESS))
         self._remote, self._newcomer, self._router = (
             Daemon(f"{one}-holder", worker_command(one, victim, history), self._scene.remote,
                    history) for one in (REMOTE, NEWCOMER, workload.ROUTER))

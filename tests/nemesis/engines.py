@@ -25,11 +25,10 @@ WRITER_KEY = {"key": base64.b64encode(f"/rollcall/{CLUSTER}/leader".encode()).de
 RIGGED_SECONDS_MAX = 3
 
 
-def _soon(condition: Callable[[], bool]) -> bool:
+def _wait_briefly(condition: Callable[[], bool]) -> None:
     deadline = time.monotonic() + RIGGED_SECONDS_MAX
-    while not (holds := condition()) and time.monotonic() < deadline:
+    while not condition() and time.monotonic() < deadline:
         time.sleep(0.02)
-    return holds
 
 
 class Raft:
@@ -54,24 +53,23 @@ class Raft:
 
     def assign_roles(self, leader: Host, _: Host) -> healing.Problems:
         if self._leader() is not leader:
-            self.rig_election(leader)
+            self._rig_election(leader)
             yield f"{leader} does not lead"
         if sorted(voters := leader.agreement().get("voters", [])) != list(map(str, self._voters)):
             yield f"the voters are {voters}"
 
-    def rig_election(self, favourite: Host) -> bool:
-        """The third voter misses a write, and the leader restarts. Returns whether that worked."""
+    def _rig_election(self, favourite: Host) -> None:
+        """The third voter misses a write, and the leader restarts."""
         leader = self._leader()
         if leader is None or leader is favourite:
-            return leader is favourite
+            return
         third, = (host for host in self._voters if host not in (leader, favourite))
         term = leader.agreement().get("term", 0)
         with faults.partition([third], [leader]):
             clients.write(leader, "election", str(term))
             stop([leader.agent], signal.SIGKILL)
-        has_won = _soon(lambda: favourite.agreement().get("role") == "leader")
+        _wait_briefly(lambda: favourite.agreement().get("role") == "leader")
         leader.agent.start()
-        return has_won
 
     def _leader(self) -> Host | None:
         return next((one for one in self._voters if one.agreement().get("role") == "leader"), None)
@@ -136,19 +134,18 @@ class Etcd:
                     self._call(host, "maintenance/transfer-leadership", {"targetID": own})
                 yield f"{victim} does not lead etcd"
         if self._writer() != leader.name:
-            self.rig_election(leader)
+            self._rig_election(leader)
             yield f"{leader} does not write the log"
 
-    def rig_election(self, favourite: Host) -> bool:
-        """The other agents pause while the writer's key is free. Returns whether that worked."""
+    def _rig_election(self, favourite: Host) -> None:
+        """The other agents pause while the writer's key is free."""
         rivals = [host.agent for host in self._hosts if host is not favourite]
         for rival in rivals:
             rival.send(signal.SIGSTOP)
         self._call(self._hosts[0], "kv/deleterange", WRITER_KEY)
-        has_won = _soon(lambda: self._writer() == favourite.name)
+        _wait_briefly(lambda: self._writer() == favourite.name)
         for rival in rivals:
             rival.send(signal.SIGCONT)
-        return has_won
 
     def _writer(self) -> str | None:
         for pair in self._call(self._hosts[0], "kv/range", WRITER_KEY).get("kvs", []):

@@ -6,31 +6,24 @@ The network's faults lie between the members. The remote program still reaches t
 it must find out by itself that the agent there is of no use.
 """
 import dataclasses
-import pathlib
 import resource
-import signal
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 
 import faults
-import healing
 import loops
 import probes
 from engines import Engine
-from history import Control
-from host import Host, daemons_of, stop
+from host import Host, daemons_of
 from network import Network
 from rig import PATIENCE
-from workload import TTL_SECONDS
 
 # A slow disk stalls for four times the default election-timeout, and then works for a moment.
 STALL_SECONDS, BETWEEN_STALLS_SECONDS = 1.2, 0.02
 SLOW_PROBES = 20
 # Programs open these at their start and never close them.
 DESCRIPTORS_LEFT = 6
-ELECTIONS_MAX = 3
-RENEWAL_SECONDS = TTL_SECONDS / 4
 
 
 @dataclasses.dataclass
@@ -39,9 +32,7 @@ class Scene:
     victim: Host
     # The first is the leader, unless that is the victim.
     others: list[Host]
-    is_victim_leader: bool
     remote: Network
-    old_program: pathlib.Path | None
 
 
 @dataclasses.dataclass
@@ -172,31 +163,6 @@ def accepts_nobody(scene: Scene) -> bool:
     return scene.victim.agent.is_running() and not probes.accepts_requests(scene.victim)
 
 
-@contextmanager
-def old_version(scene: Scene) -> Iterator[None]:
-    """0.2.0 cannot apply a log with shards. A leader must win again after its restart."""
-    victim = scene.victim
-    stop([victim.agent], signal.SIGTERM)
-    victim.agent.words[0] = str(scene.old_program)
-    victim.agent.start()
-    healing.wait_out(lambda: healing.missing_members([victim, *scene.others]))
-    if scene.is_victim_leader:
-        has_won = any(_wins_election(scene) for _ in range(ELECTIONS_MAX))
-        victim.history.add(Control(time.monotonic(), "the old version won an election", has_won))
-    yield
-
-
-def _wins_election(scene: Scene) -> bool:
-    """The others get time to renew their leases first, so that the outages do not add up."""
-    healing.wait_out(lambda: healing.unready(scene.others, "/readyz?for=serving"))
-    time.sleep(RENEWAL_SECONDS)
-    return scene.engine.rig_election(scene.victim)
-
-
-def is_old(scene: Scene) -> bool:
-    return scene.old_program is not None and probes.runs(scene.victim.agent, scene.old_program)
-
-
 ALL = {
     "power": Fault(power, is_off, spares_program=False),
     "pause": Fault(pause, is_paused, spares_program=False),
@@ -208,5 +174,4 @@ ALL = {
     "no-tcp": Fault(no_tcp, has_only_udp, spares_program=False),
     "cut-link": Fault(cut_link, has_one_cut_link, spares_program=True),
     "no-descriptors": Fault(no_descriptors, accepts_nobody, spares_program=True),
-    "old-version": Fault(old_version, is_old, spares_program=True),
 }

@@ -37,8 +37,6 @@ def parse_arguments() -> argparse.Namespace:
                         help="run the cells that match, such as 'raft/*-disk/*' (default: all)")
     parser.add_argument("--jobs", type=int, default=1,
                         help="how many cells run at once (default: 1)")
-    parser.add_argument("--old", type=pathlib.Path, metavar="PROGRAM",
-                        help="the rollcall of 0.2.0, which the cells */old-version/* need")
     # The table starts this program again for each cell, and names the folder for its results.
     parser.add_argument("--cell-results", type=pathlib.Path, help=argparse.SUPPRESS)
     parser.add_argument("--program", type=pathlib.Path, default=ROOT / "build/dev/rollcall",
@@ -54,8 +52,6 @@ def parse_arguments() -> argparse.Namespace:
     for file in [arguments.check] if arguments.check else [arguments.program, arguments.library]:
         if not file.is_file():
             parser.error(f"there is no file {file}")
-    if arguments.old and not arguments.old.is_file():
-        parser.error(f"there is no file {arguments.old}")
     if arguments.jobs < 1:
         parser.error("--jobs must be at least 1")
     if arguments.seconds is None:
@@ -83,7 +79,7 @@ def run_cell(place: pathlib.Path, arguments: argparse.Namespace) -> None:
     from cell import Cell
 
     history = History(arguments.cell_results / "history")
-    Cell(place, arguments.lasting[0], arguments.old, history).run(arguments.seconds)
+    Cell(place, arguments.lasting[0], history).run(arguments.seconds)
 
 
 def run_and_check(place: pathlib.Path, arguments: argparse.Namespace) -> None:

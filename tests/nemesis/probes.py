@@ -50,10 +50,6 @@ def is_paused(daemon: Daemon) -> bool:
     return "\nState:\tT" in pathlib.Path(f"/proc/{daemon.pid}/status").read_text()
 
 
-def runs(daemon: Daemon, program: pathlib.Path) -> bool:
-    return daemon.is_running() and program.samefile(f"/proc/{daemon.pid}/exe")
-
-
 def store(disk: Disk, seconds_max: float) -> tuple[str | None, float]:
     """Appends and syncs a block. Returns the error or "", or None if it hangs, and the time."""
     start = time.monotonic()

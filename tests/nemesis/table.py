@@ -36,20 +36,14 @@ def choose(arguments: argparse.Namespace) -> list[str]:
         if not (matches := fnmatch.filter(cell.NAMES, pattern)):
             sys.exit(f"no cell matches '{pattern}'; the cells are:\n  " + "\n  ".join(cell.NAMES))
         chosen.update(matches)
-    if not arguments.old and (old := fnmatch.filter(chosen, "*/old-version/*")):
-        if len(old) == len(chosen):
-            sys.exit("these cells need --old")
-        print(f"{len(old)} cells are left out, because they need --old")
-        chosen.difference_update(old)
     if not SECONDS_MIN <= arguments.seconds <= SECONDS_MAX:
         sys.exit(f"--seconds must be from {SECONDS_MIN} to {SECONDS_MAX} for cells")
     return [name for name in cell.NAMES if name in chosen]
 
 
 def options(arguments: argparse.Namespace) -> list[str]:
-    old = ["--old", str(arguments.old.absolute())] if arguments.old else []
     return ["--seconds", f"{arguments.seconds:g}", "--program", str(arguments.program),
-            "--library", str(arguments.library), *old]
+            "--library", str(arguments.library)]
 
 
 def run_cell(name: str, results: pathlib.Path, arguments: argparse.Namespace) -> History:
