@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string>
 #include <string_view>
 
 #include "base/time.hpp"
@@ -26,12 +25,6 @@ inline constexpr std::string_view last_run_id = "last";
 inline constexpr std::string_view last_run_suffix = ".done";
 constexpr bool is_last_run(std::string_view group, std::string_view id) {
   return id == last_run_id && group.ends_with(last_run_suffix);
-}
-
-/// Why a command is refused while `outdated` runs an earlier release.
-inline std::string version_5_text(const std::string& outdated) {
-  return "shards, limits and names with '/' or ':' need version 0.3 on all members, and " +
-         outdated + " is older; upgrade it first";
 }
 
 /// Of a lease that the agreed side counts from when it was renewed, and the client from before it

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "base/releases.hpp"
 #include "client/agents.hpp"
 #include "client/client.hpp"
 #include "client/too_old.hpp"
@@ -14,7 +15,7 @@ namespace rollcall::client {
 void AgentVersions::check(std::size_t agent, OnVerdict done) {
   if (is_supported(agent)) return done(std::nullopt);
   read_version(agent, [this, agent, done = std::move(done)](const auto& version) {
-    if (version && is_too_old(*version)) return done(on_too_old(agent, *version));
+    if (version && is_before_previous_release(*version)) return done(on_too_old(agent, *version));
     if (version) on_supported(agent);
     done(std::nullopt);
   });

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "base/releases.hpp"
 #include "client/too_old.hpp"
 
 namespace rollcall::client {
@@ -91,7 +92,7 @@ void Client::check_version(http::ClientRequest& request, const http::ServerAddre
     const auto status = body_of(http::fetch(server, question, version_timeout));
     if (!status) return std::nullopt;
     const std::string version = api::answer_or_default<api::Status>(*status).version;
-    if (is_too_old(version)) return too_old_error(server, version);
+    if (is_before_previous_release(version)) return too_old_error(server, version);
     routing_->supported = server.listed.index;
     return std::nullopt;
   };

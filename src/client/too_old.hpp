@@ -13,10 +13,6 @@
 /// tells the version. A client reads that before it starts a watch, and when a request is refused.
 namespace rollcall::client {
 
-inline constexpr std::string_view agent_version_min = "0.4.0";
-
-/// False for a text that is not a version.
-bool is_too_old(std::string_view version);
 /// Whether an agent may answer with this status because it lacks a path, a field or a feature.
 bool may_be_due_to_version(unsigned status);
 /// Names the agent and the step to take. `version` is left out unless it is too old.

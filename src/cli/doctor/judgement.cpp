@@ -10,6 +10,7 @@
 #include "base/address.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
+#include "base/releases.hpp"
 #include "cli/doctor/leases.hpp"
 #include "cli/doctor/limits.hpp"
 #include "cli/doctor/paths.hpp"

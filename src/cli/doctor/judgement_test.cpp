@@ -162,7 +162,7 @@ TEST(DoctorJudgement, NamesAMemberThatIsRefusedAsTooOld) {
   facts.agent->outdated_absent = {"db4"};
   EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong versions: "), HasSubstr("db4")));
   facts.agent->shut_out = true;
-  EXPECT_THAT(complaints(facts), testing::Not(HasSubstr("key file")));
+  EXPECT_THAT(complaints(facts), testing::Not(HasSubstr("key-file")));
 }
 
 TEST(DoctorJudgement, SaysWhyALearnerIsStuck) {

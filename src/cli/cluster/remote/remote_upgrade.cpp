@@ -1,10 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <cstring>
 #include <format>
 #include <thread>
 
+#include "base/releases.hpp"
 #include "cli/cluster/remote/host_files.hpp"
 #include "cli/cluster/remote/remote_cluster.hpp"
 
@@ -12,9 +12,6 @@ namespace rollcall::cli {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-
-/// The oldest release whose agents form one cluster with those of this one.
-constexpr const char* previous_release = "0.4.0";
 
 /// Why no other host may be restarted now; empty: it is ready.
 std::string not_ready(const SeenHost& host, std::size_t hosts) {
@@ -40,11 +37,11 @@ terminal::Failure stopped(const std::string& host, const std::string& why) {
           .todo = "no further host was touched; correct that, and run the same command again"};
 }
 
-/// A new agent would not start beside an agent that is older than the previous release.
+/// A new agent would refuse an agent that is older than the previous release.
 terminal::Outcome<void> check_versions(const SeenHosts& hosts) {
   for (const SeenHost& host : hosts) {
     const std::string& version = host.facts->version;
-    if (version.empty() || strverscmp(version.c_str(), previous_release) >= 0) continue;
+    if (!is_before_previous_release(version)) continue;
     return std::unexpected(terminal::Failure{
         .what = "cluster upgrade",
         .why = std::format("{} runs {}, and a running cluster can only be upgraded from {}",

@@ -108,7 +108,7 @@ http::Response not_measured(const Member& member) {
       has_ended(member)
           ? std::string(to_text(member.state)) + ", and only live members have network coordinates"
           : "not announced its network coordinates: a member does so about ten seconds after its "
-            "start, and not at all before rollcall 0.2";
+            "start";
   return http::error_response({.status = 503,
                                .code = "not-measured",
                                .message = "'" + member.name + "' has " + why,
