@@ -43,7 +43,6 @@ std::vector<std::pair<std::string, Command>> commands() {
           {"leave-life", {{}, Leave{"jobs", "worker-1", life(3)}}},
           {"evict", {{}, Evict{Cause::expired, {{"jobs", "a", 1}, {"jobs", "b", 2}}}}},
           {"change-cluster", {{}, change, /*is_narrow=*/true}},
-          {"change-cluster-4", {{}, change}},
           {"renumber", {{}, Renumber{5'000'000, {1, 2}, true}}}};
 }
 

@@ -212,7 +212,7 @@ TEST_F(SharingTest, UsesVersion5OnlyWhenItMust) {
   const auto version = [](Action action) {
     return static_cast<int>(encode({{}, std::move(action)})[0]);
   };
-  EXPECT_EQ(version(Join{"jobs", client("a")}), 1);
+  EXPECT_EQ(version(Join{"jobs", client("a")}), 4);
   EXPECT_EQ(version(Join{"jobs", client("a"), {.limit = 2}}), 5);
   EXPECT_EQ(version(Leave{"user:7", "a", {}}), 5);
   EXPECT_EQ(version(Evict{Cause::expired, {{"jobs", "a", 1}, {"orders/42", "a", 2}}}), 5);

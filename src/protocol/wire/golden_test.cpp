@@ -245,9 +245,7 @@ TEST(GoldenTest, Refused) {
 
 TEST(GoldenTest, AgreementStreams) {
   EXPECT_EQ(frame_hex(AgreementHello{"db1"}),
-            envelope_hex + " 07 00 00 00 00 00 00 1a 03 64 62 31 03 02");
-  EXPECT_EQ(frame_hex(AgreementHello{.name = "db1", .version = 1, .oldest = 1}),
-            envelope_hex + " 05 00 00 00 00 00 00 1a 03 64 62 31");
+            envelope_hex + " 07 00 00 00 00 00 00 1a 03 64 62 31 03 03");
   EXPECT_EQ(frame_hex(AgreementWelcome{"db2"}),
             envelope_hex + " 06 00 00 00 00 00 00 1b 03 64 62 32 03");
   EXPECT_EQ(frame_hex(Refused{RefusalCode::no_agreement, "no"}),

@@ -21,7 +21,7 @@ TEST(ReleasedTest, DatagramsAreReadAndWrittenAsTheyWere) {
 }
 
 TEST(ReleasedTest, FramesAreRead) {
-  for_each_released("frames", 14, [](const std::string& name, Bytes frame) {
+  for_each_released("frames", 12, [](const std::string& name, Bytes frame) {
     ASSERT_TRUE(decode_frame_head(frame.first(frame_head_bytes))) << name;
     EXPECT_TRUE(decode_frame_body(frame.subspan(frame_head_bytes))) << name;
   });

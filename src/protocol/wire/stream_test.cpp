@@ -64,10 +64,8 @@ RC_GTEST_PROP(StreamTest, RefusesEveryBodyThatWasCutAndPassesOverWhatALaterVersi
   const auto message = any_stream_message();
   const ByteVector frame = frame_of(stream_envelope, message.value);
   const Bytes body = body_of(frame);
-  // Those of version 1 end before their versions.
+  // These may end before their last field.
   std::size_t older = body.size();
-  if (std::holds_alternative<AgreementHello>(message.value)) older -= 2;
-  if (std::holds_alternative<AgreementWelcome>(message.value)) older -= 1;
   const auto* const entries = std::get_if<SyncEntries>(&message.value);
   if (entries != nullptr && entries->facts) older -= 9;
   const auto* const welcome = std::get_if<JoinReply>(&message.value);
@@ -209,7 +207,6 @@ TEST(FrameBodyTest, RefusesAHelloOfNoVersion) {
 
   EXPECT_EQ(stream_refusal(body_with(hello, 5, {3, 2})), std::nullopt);
   EXPECT_EQ(stream_refusal(body_with(hello, 5, {0})), DecodeError::bad_field);
-  EXPECT_EQ(stream_refusal(body_with(hello, 5, {1})), DecodeError::bad_field) << "1 says none";
   EXPECT_EQ(stream_refusal(body_with(hello, 5, {2, 3})), DecodeError::bad_field)
       << "oldest > latest";
 }
@@ -232,7 +229,7 @@ TEST(AgreementVersions, AreTheLatestThatBothSpeak) {
   EXPECT_EQ(common(agreement_version, agreement_version_oldest), agreement_version);
   EXPECT_EQ(common(agreement_version + 3, agreement_version), agreement_version);
   EXPECT_EQ(common(agreement_version + 3, agreement_version + 1), std::nullopt);
-  EXPECT_EQ(common(1, 1), std::nullopt) << "0.1 agrees with its own alone";
+  EXPECT_EQ(common(2, 2), std::nullopt);
 }
 
 TEST(FrameBodyTest, RefusesCountsThatTheBytesCannotHold) {

@@ -382,7 +382,7 @@ inline Kept<StreamMessage> any_stream_message() {
       break;
     case 9:
       kept.value = AgreementHello{.name = kept.keep(any_name()),
-                                  .version = *rc::gen::inRange<std::uint8_t>(2, 5)};
+                                  .version = *rc::gen::inRange<std::uint8_t>(3, 6)};
       break;
     case 10:
       kept.value = AgreementWelcome{kept.keep(any_name())};

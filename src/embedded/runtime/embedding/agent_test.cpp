@@ -15,6 +15,8 @@
 #include "protocol/wire/datagram.hpp"
 #include "protocol/wire/messages.hpp"
 #include "protocol/wire/stream.hpp"
+#include "protocol/wire/tags.hpp"
+#include "protocol/wire/versions.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -485,6 +487,7 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
   const Address nobody = deserted_address();
   const wire::Envelope stranger{
       .cluster = wire::cluster_hash("test"), .sender = {9, 9}, .health = 0};
+  const ByteVector tags = *wire::encode_tags({{std::string(wire::version_tag), "3-3 0.5.0"}});
 
   ASSERT_TRUE(io::eventually([&] {
     // Told again until all have arrived, for datagrams may be lost.
@@ -498,6 +501,7 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
       update.life = {1, {i + 1, 1}};
       update.address = nobody;
       update.has_tags = true;
+      update.tags = tags;
       if (writer.add(update)) continue;
       ::sendto(fd.get(), writer.bytes().data(), writer.size(), 0, to.data(), to.size);
       writer.begin(stranger);
