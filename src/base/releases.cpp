@@ -29,12 +29,10 @@ bool is_before_previous_release(std::string_view version) {
 }
 
 std::string outdated_text(std::string_view who, std::string_view version) {
-  const std::string previous(previous_release);
-  const std::string runs = parse_release(version) ? std::string(version) : "before " + previous;
+  const std::string runs =
+      parse_release(version) ? std::string(version) : "before " + std::string(previous_release);
   return std::string(who) + " runs rollcall " + runs + ", which cannot work beside " +
-         std::string(rollcall::version()) +
-         ". Upgrade it. To upgrade a cluster one machine at a time, bring all to " + previous +
-         " first";
+         std::string(rollcall::version());
 }
 
 }  // namespace rollcall

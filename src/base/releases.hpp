@@ -14,7 +14,7 @@ inline constexpr std::string_view previous_release = "0.4.0";
 /// For a version such as "0.3.0". False if the text is not a version.
 bool is_before_previous_release(std::string_view version);
 
-/// Says that `who` is refused, and what to do. `version` is empty if it is not known.
+/// Says why `who` is refused. `version` is empty if it is not known.
 std::string outdated_text(std::string_view who, std::string_view version);
 
 }  // namespace rollcall

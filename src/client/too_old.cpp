@@ -15,7 +15,7 @@ bool may_be_due_to_version(unsigned status) {
 
 std::string too_old_text(const http::ServerAddress& agent, std::string_view version) {
   return std::format(
-      "the agent at {} is too old{}; upgrade it to {} first", http::server_text(agent),
+      "the agent at {} is too old{}; upgrade it to {} or later", http::server_text(agent),
       is_before_previous_release(version) ? " (version " + printable(version) + ")" : "",
       previous_release);
 }

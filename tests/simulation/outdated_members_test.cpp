@@ -1,13 +1,14 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// A member of a release before the previous one is the same code here. It announces that release,
+// A member of an earlier release is the same code here. It announces that release,
 // and refuses nobody.
 #include <string>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/version.hpp"
 #include "log_script_test.hpp"
 #include "protocol/wire/versions.hpp"
 #include "simulation_test.hpp"
@@ -21,7 +22,7 @@ using testing::IsEmpty;
 
 const std::string too_old = "1-3 0.3.0";
 const std::string previous = "1-3 0.4.0";
-const std::string current = "3-3 0.5.0";
+const std::string current = "3-3 " + std::string(version());
 
 class OutdatedMember : public testing::TestWithParam<std::uint64_t> {
  protected:
@@ -68,7 +69,7 @@ TEST_P(OutdatedMember, IsRefusedByNameAndAdmittedOnceItIsUpgraded) {
   const auto& attempts = world_.local(old).node().join_trouble().attempts;
   ASSERT_FALSE(attempts.empty());
   EXPECT_THAT(attempts.front().outcome, HasSubstr("runs rollcall 0.3.0"));
-  EXPECT_THAT(attempts.front().outcome, HasSubstr("bring all to 0.4.0 first"));
+  EXPECT_THAT(attempts.front().outcome, HasSubstr("upgrade it to that version"));
   EXPECT_TRUE(script_.is_ready(0)) << "a stray member stops no rollout";
 
   install(old, current);
@@ -104,6 +105,9 @@ TEST_P(OutdatedMember, KeepsAVoterThatSkippedAReleaseOutOfTheLogUntilItGoesBack)
   EXPECT_EQ(script_.status(early).applied, applied);
   EXPECT_THAT(world_.why_not_ready(early), HasSubstr("too old"));
   EXPECT_EQ(script_.status(early).outdated_absent.size(), 2U);
+  EXPECT_THAT(script_.warnings, HasSubstr("install 0.4.0 here"));
+  EXPECT_THAT(to_text(script_.status(early).trouble),
+              testing::AllOf(HasSubstr("too old"), testing::Not(HasSubstr("recover"))));
 
   install(early, too_old);
   EXPECT_TRUE(script_.write(early));
@@ -131,6 +135,20 @@ TEST_P(OutdatedMember, KeepsAnIntroducerWithAnEmptyDiskFromFoundingASecondCluste
   world_.run_for(5min);
 
   EXPECT_TRUE(script_.status(fresh).log.is_nobody());
+}
+
+TEST_P(OutdatedMember, ThatThePreviousReleaseListsHidesNoServiceOfTheOthers) {
+  start_three(previous);
+  const std::size_t old = start(too_old);
+  world_.run_for(1min);
+  ASSERT_TRUE(lists(1, old));
+
+  install(0, current);
+
+  EXPECT_TRUE(script_.soon([&] { return world_.answers_lookups(0); }, 15s));
+  world_.run_for(5min);
+  EXPECT_THAT(script_.status(0).outdated_absent, ElementsAre(world_.name(old)));
+  EXPECT_EQ(script_.warnings.find("refused a member"), script_.warnings.rfind("refused a member"));
 }
 
 TEST_P(OutdatedMember, IsNoneIfItRunsThePreviousRelease) {

@@ -11,6 +11,7 @@
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
 #include "base/releases.hpp"
+#include "base/version.hpp"
 #include "cli/doctor/leases.hpp"
 #include "cli/doctor/limits.hpp"
 #include "cli/doctor/paths.hpp"
@@ -203,22 +204,45 @@ Finding judge_members(const AgentFacts& agent) {
   return finding;
 }
 
-Finding refused_members(const AgentFacts& agent) {
+bool is_running(const MemberFacts& member) {
+  return member.state == "alive" || member.state == "suspect";
+}
+
+/// Only an agent of an earlier release lists them.
+Names listed_outdated(const AgentFacts& agent) {
+  Names names;
+  for (const MemberFacts& member : agent.members) {
+    if (is_running(member) && is_before_previous_release(member.version)) {
+      names.push_back(member.name);
+    }
+  }
+  return names;
+}
+
+/// If the outdated members are the cluster, a release was skipped. Otherwise they were forgotten.
+Finding outdated_members(const Names& names, bool are_the_cluster) {
   const std::string previous(previous_release);
-  return {.check = "versions",
-          .verdict = Verdict::wrong,
-          .text = "these members are refused, because they run a release before " + previous +
-                  ": " + first_few(agent.outdated_absent, "more"),
-          .advice = {{"upgrade or stop them"},
-                     {"to upgrade a cluster one machine at a time, bring all to " + previous +
-                      " first, this machine too"}}};
+  return {
+      .check = "versions",
+      .verdict = Verdict::wrong,
+      .text = "agents of " + std::string(version()) +
+              " refuse these members, because they run a release before " + previous + ": " +
+              first_few(names, "more"),
+      .advice = {{are_the_cluster ? "a running cluster cannot skip a release: install " + previous +
+                                        " on all machines first, also on those that are ahead"
+                                  : "upgrade them to the version of the others, or stop them"}}};
 }
 
 Finding judge_versions(const AgentFacts& agent) {
-  if (!agent.outdated_absent.empty()) return refused_members(agent);
+  if (!agent.outdated_absent.empty())
+    return outdated_members(agent.outdated_absent, agent.shut_out);
+  if (const Names old = listed_outdated(agent); !old.empty()) {
+    return outdated_members(old,
+                            2 * std::ssize(old) > std::ranges::count_if(agent.members, is_running));
+  }
   std::map<std::string, Names> members;
   for (const MemberFacts& member : agent.members) {
-    if (member.state != "alive" && member.state != "suspect") continue;
+    if (!is_running(member)) continue;
     members[member.version.empty() ? "unknown" : member.version].push_back(member.name);
   }
   if (members.size() <= 1) {
@@ -565,7 +589,8 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     judge_shards(agent.shards, findings);
     judge_losses(agent.losses, findings);
     findings.push_back(judge_members(agent));
-    findings.push_back(judge_paths(agent));
+    // Members that refuse each other would look like a firewall.
+    if (listed_outdated(agent).empty()) findings.push_back(judge_paths(agent));
     if (agent.instances > 0 || !agent.service_troubles.empty()) {
       findings.push_back(judge_services(agent));
     }

@@ -23,14 +23,14 @@ DoctorFacts healthy() {
   AgentFacts agent{
       .name = "n1"_host,
       .address = "10.0.0.1:7420",
-      .version = "0.2.0",
+      .version = "0.5.0",
       .sealed = true,
       .protocol_speaks = 2,
       .protocol_cluster = 2,
       .descriptors_max = 8192,
-      .members = {{.name = "n1"_host, .address = "10.0.0.1:7420", .version = "0.2.0"},
-                  {.name = "n2"_host, .address = "10.0.0.2:7420", .version = "0.2.0"},
-                  {.name = "n3"_host, .address = "10.0.0.3:7420", .version = "0.2.0"}},
+      .members = {{.name = "n1"_host, .address = "10.0.0.1:7420", .version = "0.5.0"},
+                  {.name = "n2"_host, .address = "10.0.0.2:7420", .version = "0.5.0"},
+                  {.name = "n3"_host, .address = "10.0.0.3:7420", .version = "0.5.0"}},
       .outlooks = {{.member = "n1"_host, .paths = {{.member = "n2"_host}, {.member = "n3"_host}}},
                    {.member = "n2"_host, .paths = {{.member = "n1"_host}, {.member = "n3"_host}}},
                    {.member = "n3"_host, .paths = {{.member = "n1"_host}, {.member = "n2"_host}}}}};
@@ -320,12 +320,30 @@ TEST(DoctorJudgement, AnApiForEverybodyIsWrong) {
   EXPECT_EQ(complaints(facts), "");
 }
 
+TEST(DoctorJudgement, AdvisesGoingBackOnlyIfTheClusterHasSkippedARelease) {
+  DoctorFacts facts = healthy();
+  const auto step = [&facts] {
+    const std::vector<Finding> all = judge(facts);
+    return std::ranges::find(all, "versions", &Finding::check)->advice.at(0).what;
+  };
+  facts.agent->members[0].version = "0.3.0";
+  EXPECT_THAT(step(), HasSubstr("to the version of the others"));
+  facts.agent->members[1].version = "0.3.0";
+  EXPECT_THAT(step(), HasSubstr("install 0.4.0"));
+
+  facts = healthy();
+  facts.agent->outdated_absent = {"db4", "db5", "db6", "db7"};
+  EXPECT_THAT(step(), HasSubstr("to the version of the others"));
+  facts.agent->shut_out = true;
+  EXPECT_THAT(step(), HasSubstr("install 0.4.0"));
+}
+
 TEST(DoctorJudgement, SaysWhoRunsWhichVersion) {
   DoctorFacts facts = healthy();
   facts.agent->members[1].version = "";
   facts.agent->protocol_cluster = 1;
   EXPECT_THAT(complaints(facts),
-              HasSubstr("warning versions: 0.2.0 on <n1>, <n3>; unknown on <n2>; the cluster uses "
+              HasSubstr("warning versions: 0.5.0 on <n1>, <n3>; unknown on <n2>; the cluster uses "
                         "protocol 1 until all members support 2\n"_named));
 }
 

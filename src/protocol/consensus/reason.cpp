@@ -27,6 +27,7 @@ std::string quorum_advice(const Reason& reason) {
     return std::ranges::count(reason.absentees, why, &Absentee::why) > 0;
   };
   std::string text = "; more than half of them are needed";
+  if (is_any(Absentee::Why::outdated)) return text + "; 'rollcall doctor' has the step to take";
   if (is_any(Absentee::Why::suspect)) {
     text += "; this member or they may be cut off, so run 'rollcall doctor' first";
   }
@@ -207,6 +208,8 @@ std::string to_text(const Absentee& absentee) {
     case Absentee::Why::cannot_apply:
       return absentee.name +
              " (runs, but cannot apply the Raft log: check its version and its log)";
+    case Absentee::Why::outdated:
+      return absentee.name + " (runs, but is refused because its release is too old)";
     case Absentee::Why::unreachable:
       return absentee.name +
              " (runs, but does not answer the leader: check its TCP port and its disk)";

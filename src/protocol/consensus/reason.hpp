@@ -20,6 +20,7 @@ struct Absentee {
     awaits_successor,
     stores_nothing,
     cannot_apply,
+    outdated,
     unreachable  // it is alive, but does not answer the log's leader
   };
 

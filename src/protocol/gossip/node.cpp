@@ -189,8 +189,8 @@ bool Node::do_seeds_disagree() const {
   return state_->joiner().do_seeds_disagree();
 }
 
-const OutdatedMembers::Names& Node::outdated_members() const {
-  return state_->membership().outdated();
+const OutdatedMembers& Node::outdated_members() const {
+  return state_->outdated();
 }
 
 bool Node::is_shut_out() const {

@@ -5,8 +5,6 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
-#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -26,6 +24,8 @@
 #include "rollcall/phase.hpp"
 
 namespace rollcall::gossip {
+
+class OutdatedMembers;
 
 using rollcall::Phase;
 
@@ -286,8 +286,7 @@ class Node {
   [[nodiscard]] bool do_seeds_disagree() const;
   /// Joiner::is_shut_out().
   [[nodiscard]] bool is_shut_out() const;
-  /// The running members that it refuses as too old, with the time when each was last heard of.
-  [[nodiscard]] const std::map<std::string, Instant, std::less<>>& outdated_members() const;
+  [[nodiscard]] const OutdatedMembers& outdated_members() const;
   /// Whether some member that was asked to let this one in has not answered yet.
   [[nodiscard]] bool is_trying_to_join() const;
   /// Whether it has had the whole member list of another node. One that was merely found has not.

@@ -78,7 +78,7 @@ class Node::State final : private Registrar,
   [[nodiscard]] Bytes name_holder_tags() const { return name_holder_tags_; }
   [[nodiscard]] const OwnAddress& own_address() const { return own_address_; }
   Joiner& joiner() { return joiner_; }
-  [[nodiscard]] const Membership& membership() const { return membership_; }
+  const OutdatedMembers& outdated() { return membership_.outdated(); }
   SettingsKeeper& settings() { return settings_; }
   [[nodiscard]] bool is_trying_to_join() const { return joiner_.is_trying(); }
   [[nodiscard]] bool is_introducing_itself() const { return gossip_.is_introducing_itself(); }

@@ -135,7 +135,7 @@ void Node::State::answer(StreamId id, const wire::JoinRequest& request, const Li
                   "your claim to be '" + std::string(request.self.name) + "' was rejected: " + why);
   }
   if (const std::string why = membership_.refuse_if_outdated(request.self); !why.empty()) {
-    return refuse(id, wire::RefusalCode::wrong_version, why);
+    return refuse(id, wire::RefusalCode::wrong_version, why + "; upgrade it to that version");
   }
   let_in(id, request.self);
 }

@@ -4,6 +4,7 @@
 
 #include "lab/sim/message_text.hpp"
 #include "protocol/gossip/facts/topics.hpp"
+#include "protocol/gossip/membership/outdated_members.hpp"
 
 namespace rollcall::sim {
 namespace {
@@ -23,6 +24,10 @@ constexpr std::size_t quick_coordinates_max = 128;
 bool has_slow_coordinates(const gossip::Node& node) {
   return node.members().live_count() > quick_coordinates_max &&
          std::ranges::any_of(own_facts(node), is_coordinate);
+}
+
+bool lists(const gossip::Node& observer, const gossip::Node& other) {
+  return observer.members().find(other.life().id).has_value();
 }
 
 bool knows_all_but_coordinates(const gossip::Node& observer, const gossip::Node& owner) {
@@ -55,6 +60,11 @@ std::string FactsChecker::gap(HostId one, HostId other) const {
   const gossip::Node& first = world_.node(one);
   const gossip::Node& second = world_.node(other);
   if (first.members().facts().digest() == second.members().facts().digest()) return {};
+  // Only one of them may list an outdated member, and so have its facts.
+  if (!first.outdated_members().empty() || !second.outdated_members().empty()) {
+    if (!lists(first, second) || !lists(second, first)) return {};
+    if (knows_all_but_coordinates(first, second)) return {};
+  }
   if (has_slow_coordinates(first) && knows_all_but_coordinates(first, second)) return {};
   return world_.name(one) + " and " + world_.name(other) + " know different facts";
 }

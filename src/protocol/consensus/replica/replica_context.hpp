@@ -51,6 +51,11 @@ struct ReplicaContext {
     return clock_seconds + static_cast<std::uint64_t>(std::max<std::int64_t>(since.count(), 0));
   }
   [[nodiscard]] const Peer* peer(std::string_view name) const { return peers.find(name); }
+  /// Whether that member runs, but is too old to be listed.
+  [[nodiscard]] bool refuses(std::string_view name) const {
+    const Peer* const self = peer(config.self);
+    return self != nullptr && std::ranges::contains(self->outdated, name);
+  }
   /// Failed members count too, and so do refused ones: to wait for one is better than to have two
   /// logs.
   [[nodiscard]] bool others_have_a_log() const {

@@ -194,7 +194,11 @@ StatusReporter::Voters StatusReporter::known_voters() const {
     const bool is_another = here && known != nullptr && known->voter != 0 &&
                             (id == 0 ? known->log.is_nobody() && is_election_overdue()
                                      : known->voter != id && of != context_.config.self);
-    if (!here) voters.missing.push_back({name});
+    if (!here) {
+      const bool is_outdated = context_.refuses(of);
+      voters.missing.push_back(
+          {name, is_outdated ? Absentee::Why::outdated : Absentee::Why::silent});
+    }
     // The last survivor cannot declare anybody failed.
     if (here && !is_another && known != nullptr && known->state == Peer::State::suspect &&
         is_election_overdue()) {

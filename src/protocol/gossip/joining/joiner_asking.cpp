@@ -6,6 +6,7 @@
 
 #include "base/loopback_rule.hpp"
 #include "base/peer_address.hpp"
+#include "base/releases.hpp"
 #include "protocol/gossip/joining/joiner.hpp"
 #include "protocol/gossip/membership/lineage.hpp"
 
@@ -214,7 +215,8 @@ std::string Joiner::refusal_of_outdated(const wire::JoinReply& reply) {
   if (refusal.empty()) return {};
   has_asked_outdated_ = true;
   for (const wire::Update& record : reply.records) membership_.refuse_if_outdated(record);
-  return refusal;
+  return refusal + ". A running cluster cannot skip a release, so install " +
+         std::string(previous_release) + " here, and on all other machines first";
 }
 
 void Joiner::welcome(const Place& place, const wire::JoinReply& reply) {

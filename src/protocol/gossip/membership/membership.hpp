@@ -80,7 +80,7 @@ class Membership {
   /// If the record's release is too old, notes that member and returns why it is refused.
   /// Otherwise the result is empty.
   std::string refuse_if_outdated(const wire::Update& record);
-  [[nodiscard]] const OutdatedMembers::Names& outdated() const { return outdated_.names(); }
+  [[nodiscard]] OutdatedMembers& outdated() { return outdated_; }
 
   void announce_self();
   void set_own_state(State state);

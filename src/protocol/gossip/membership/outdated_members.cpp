@@ -3,51 +3,80 @@
 #include "protocol/gossip/membership/outdated_members.hpp"
 
 #include <algorithm>
-#include <optional>
-#include <string_view>
+#include <unordered_map>
 
 #include "base/releases.hpp"
+#include "base/version.hpp"
 #include "protocol/wire/tags.hpp"
 #include "protocol/wire/versions.hpp"
 
 namespace rollcall::gossip {
-
 namespace {
 
-/// Nothing if the release is recent enough. Empty if it is too old to name itself.
-std::optional<std::string_view> outdated_release(Bytes tags) {
-  const auto versions = wire::parse_versions(wire::find_tag(tags, wire::version_tag).value_or(""));
-  return wire::is_outdated(versions) ? std::optional(versions.software) : std::nullopt;
+wire::SpokenVersions versions_in(Bytes tags) {
+  return wire::parse_versions(wire::find_tag(tags, wire::version_tag).value_or(""));
+}
+
+std::uint64_t hash_of(const wire::Update& record) {
+  return record_hash({.name = std::string(record.name),
+                      .life = record.life,
+                      .incarnation = record.incarnation,
+                      .address = record.address,
+                      .tags = ByteVector(record.tags.begin(), record.tags.end())});
 }
 
 }  // namespace
 
 std::string OutdatedMembers::refusal_of(const wire::Update& record) {
-  // A simulated node may have an old release itself, or none.
-  if (!record.has_tags || outdated_release(context_.self_record().tags)) return {};
-  const auto release = is_live(record.state) ? outdated_release(record.tags) : std::nullopt;
-  const auto known = names_.find(record.name);
-  if (!release) {
-    const bool is_upgraded = known != names_.end() && is_live(record.state);
-    if (is_upgraded) names_.erase(known);
+  if (!is_live(record.state)) return {};
+  const auto known = refused_.find(record.name);
+  if (!record.has_tags) {
+    const bool is_refused = known != refused_.end() && known->second.life == record.life.id;
+    return is_refused ? outdated_text(record.name, {}) : std::string();
+  }
+  const wire::SpokenVersions versions = versions_in(record.tags);
+  if (!wire::is_outdated(versions)) {
+    if (known != refused_.end()) refused_.erase(known);
     return {};
   }
+  // A simulated node may play an earlier release, which refuses nobody.
+  if (versions_in(context_.self_record().tags).software != version()) return {};
   const std::string name(record.name);
-  std::string why = outdated_text(name + " at " + to_text(record.address), *release);
-  if (known == names_.end()) {
-    if (names_.size() >= context_.config.members_max) return why;
-    if (names_.size() < warnings_max) context_.warn("refused a member: " + why);
+  std::string why = outdated_text(name + " at " + to_text(record.address), versions.software);
+  if (known == refused_.end()) {
+    if (refused_.size() >= context_.config.members_max) return why;
+    if (refused_.size() < warnings_max) {
+      context_.warn("refused a member: " + why + "; 'rollcall doctor' has the step to take");
+    }
   }
-  names_[name] = context_.now;
+  refused_[name] = {.life = record.life.id, .record_hash = hash_of(record), .heard = context_.now};
   next_expiry_ = std::min(next_expiry_, context_.now + memory);
   return why;
 }
 
+std::vector<wire::SyncEntry> OutdatedMembers::without_refused(
+    const std::vector<wire::SyncEntry>& entries) {
+  std::unordered_map<std::uint64_t, Refused*> by_hash;
+  for (Refused& one : refused_ | std::views::values) by_hash.emplace(one.record_hash, &one);
+  std::vector<wire::SyncEntry> rest;
+  for (const wire::SyncEntry& entry : entries) {
+    if (const auto found = by_hash.find(entry.record_hash); found != by_hash.end()) {
+      found->second->heard = context_.now;
+    } else {
+      rest.push_back(entry);
+    }
+  }
+  return rest;
+}
+
 void OutdatedMembers::on_deadline() {
   if (context_.now < next_expiry_) return;
-  std::erase_if(names_, [this](const auto& one) { return one.second + memory <= context_.now; });
+  std::erase_if(refused_,
+                [this](const auto& one) { return one.second.heard + memory <= context_.now; });
   next_expiry_ = never;
-  for (const auto& [name, heard] : names_) next_expiry_ = std::min(next_expiry_, heard + memory);
+  for (const Refused& one : refused_ | std::views::values) {
+    next_expiry_ = std::min(next_expiry_, one.heard + memory);
+  }
 }
 
 }  // namespace rollcall::gossip

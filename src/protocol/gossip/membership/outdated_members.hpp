@@ -3,9 +3,12 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <string>
+#include <vector>
 
 #include "protocol/gossip/context.hpp"
 
@@ -18,9 +21,6 @@ namespace rollcall::gossip {
 /// Source: PROTOCOL.md, "Versions".
 class OutdatedMembers {
  public:
-  /// By name: when each was last heard of.
-  using Names = std::map<std::string, Instant, std::less<>>;
-
   static constexpr std::size_t warnings_max = 8;
   /// A member is forgotten when it has not been heard of for this long.
   static constexpr Duration memory = std::chrono::minutes(1);
@@ -30,14 +30,25 @@ class OutdatedMembers {
   /// Takes a record that is proven, and newer than the listed one. Returns why it is refused, in
   /// words for an operator; empty if it is not.
   std::string refusal_of(const wire::Update& record);
+  /// Leaves out the entries for records that were refused. A member of the previous release lists
+  /// them, and that difference must not keep the two from comparing their facts.
+  std::vector<wire::SyncEntry> without_refused(const std::vector<wire::SyncEntry>& entries);
 
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const { return next_expiry_; }
-  [[nodiscard]] const Names& names() const { return names_; }
+  /// Sorted.
+  [[nodiscard]] auto names() const { return refused_ | std::views::keys; }
+  [[nodiscard]] bool empty() const { return refused_.empty(); }
 
  private:
+  struct Refused {
+    LifeId life;
+    std::uint64_t record_hash = 0;
+    Instant heard{};
+  };
+
   Context& context_;
-  Names names_;
+  std::map<std::string, Refused, std::less<>> refused_;
   Instant next_expiry_ = never;
 };
 

@@ -3,10 +3,10 @@
 #include "protocol/member/log/log_bridge.hpp"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 #include "base/prng.hpp"
+#include "protocol/gossip/membership/outdated_members.hpp"
 #include "protocol/member/coordinates/surveyor.hpp"
 
 namespace rollcall::member {
@@ -88,7 +88,7 @@ void LogBridge::measure_distances() {
 }
 
 void LogBridge::follow_outdated() {
-  const auto names = context_.node().outdated_members() | std::views::keys;
+  const auto names = context_.node().outdated_members().names();
   if (std::ranges::equal(names, outdated_)) return;
   outdated_.assign(names.begin(), names.end());
   are_peers_new_ = true;
