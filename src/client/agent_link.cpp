@@ -223,7 +223,7 @@ AgentLink::Result<std::string> AgentLink::await_reply(const http::ClientRequest&
   };
   const auto inbox = std::make_shared<Inbox>();
   const auto deliver = [inbox](Reply reply) {
-    const std::lock_guard lock(inbox->mutex);
+    const std::scoped_lock lock(inbox->mutex);
     inbox->reply = std::move(reply);
     inbox->filled.notify_all();
   };

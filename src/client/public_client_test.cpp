@@ -59,7 +59,7 @@ TEST_F(LaggingAgentTest, AWatchSkipsAReplayButFollowsANewLog) {
   std::mutex mutex;
   std::vector<std::uint64_t> views;
   const auto watch = program.watch_group("db", [&](const Group& group) {
-    const std::lock_guard lock(mutex);
+    const std::scoped_lock lock(mutex);
     views.push_back(group.view.number);
   });
   ASSERT_TRUE(reconnects());
@@ -69,7 +69,7 @@ TEST_F(LaggingAgentTest, AWatchSkipsAReplayButFollowsANewLog) {
   committed_ = 2;
   ASSERT_TRUE(reconnects());
 
-  const std::lock_guard lock(mutex);
+  const std::scoped_lock lock(mutex);
   EXPECT_THAT(views, testing::ElementsAre(3, 2));
 }
 

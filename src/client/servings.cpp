@@ -59,7 +59,7 @@ class Servings::Ticket {
   /// Calls a function of ServedHealth under the lock.
   template <class Function, class... Arguments>
   auto with_health(Function function, const Arguments&... arguments) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return std::invoke(function, health_, arguments...);
   }
 
@@ -68,7 +68,7 @@ class Servings::Ticket {
   }
 
   void on_held() {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (stage_ == Stage::late) warn("the service " + id_ + " is now registered");
     stage_ = Stage::confirmed;
     error_.reset();
@@ -78,7 +78,7 @@ class Servings::Ticket {
   /// Once serve() has returned, nobody else would hear of it. An agent's restart is not worth a
   /// word.
   void on_error(const Error& error) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     const bool is_news = !error_ || error_->code != error.code;
     error_ = error;
     changed_.notify_all();
@@ -88,7 +88,7 @@ class Servings::Ticket {
   }
 
   void on_released() {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     is_released_ = true;
     changed_.notify_all();
   }
@@ -179,7 +179,7 @@ std::expected<Serving, Error> Servings::serve(api::ServedService wanted, AbsentA
 
 std::map<Servings::Key, Servings::TicketPtr> Servings::tickets_taking(
     const std::string& report_id) {
-  const std::lock_guard lock(held_mutex_);
+  const std::scoped_lock lock(held_mutex_);
   std::map<Key, TicketPtr> tickets;
   for (const auto& [key, ticket] : held_) {
     if (ticket->with_health(&ServedHealth::takes, report_id)) tickets.emplace(key, ticket);
@@ -218,7 +218,7 @@ std::expected<void, Error> Servings::report(const std::string& id, const api::Re
 void Servings::add(Key key, const TicketPtr& ticket) {
   if (is_closed_) return;
   {
-    const std::lock_guard lock(held_mutex_);
+    const std::scoped_lock lock(held_mutex_);
     held_[key] = ticket;
   }
   schedule_.add(key, ticket->ttl());
@@ -227,7 +227,7 @@ void Servings::add(Key key, const TicketPtr& ticket) {
 
 void Servings::remove(Key key, const TicketPtr& ticket) {
   {
-    const std::lock_guard lock(held_mutex_);
+    const std::scoped_lock lock(held_mutex_);
     held_.erase(key);
   }
   on_moved(key);
@@ -245,7 +245,7 @@ void Servings::close() {
   former_stream_.reset();
   requests_.reset();
   schedule_ = {};
-  const std::lock_guard lock(held_mutex_);
+  const std::scoped_lock lock(held_mutex_);
   held_.clear();
 }
 

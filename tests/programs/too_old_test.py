@@ -40,7 +40,8 @@ class OldAgent(http.server.ThreadingHTTPServer):
 
     def refusal(self):
         version = f" (version {self.version})" if self.tells_version else ""
-        return re.escape(f"the agent at {self.http} is too old{version}; upgrade it to 0.4.0 or later")
+        return re.escape(
+            f"the agent at {self.http} is too old{version}; upgrade it to 0.4.0 or later")
 
 
 class Request(http.server.BaseHTTPRequestHandler):

@@ -12,6 +12,7 @@ namespace rollcall::sim::agreement {
 namespace {
 
 /// The parameter is the number of members.
+// NOLINTNEXTLINE(misc-multiple-inheritance): a fixture that is also the state under test
 class AllClear : public testing::TestWithParam<std::size_t>, public Crowd {
  protected:
   void SetUp() override {
@@ -44,6 +45,7 @@ class AllClear : public testing::TestWithParam<std::size_t>, public Crowd {
     return member;
   }
 
+ public:
   std::size_t leader = 0;
   std::size_t voter = 0;
 };

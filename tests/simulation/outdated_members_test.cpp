@@ -20,8 +20,9 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-const std::string too_old = "1-3 0.3.0";
-const std::string previous = "1-3 0.4.0";
+constexpr const char* too_old = "1-3 0.3.0";
+constexpr const char* previous = "1-3 0.4.0";
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): that would only fail the tests
 const std::string current = "3-3 " + std::string(version());
 
 class OutdatedMember : public testing::TestWithParam<std::uint64_t> {

@@ -29,8 +29,9 @@ class Transports : public SimulationTest {
   }
   [[nodiscard]] std::size_t most_links() {
     std::size_t most = 0;
-    for (const HostId host : world().running_hosts())
+    for (const HostId host : world().running_hosts()) {
       most = std::max(most, world().node(host).queue_sizes().links);
+    }
     return most;
   }
   [[nodiscard]] std::size_t suspicions() const {
@@ -90,8 +91,9 @@ TEST_P(Transports, AutoOpensNoLinkWhileUdpWorks) {
   begin(Transport::automatic);
   expect_silence_is_known(draw_host());
 
-  for (const HostId host : world().running_hosts())
+  for (const HostId host : world().running_hosts()) {
     EXPECT_EQ(world().node(host).counters().links_opened, 0U);
+  }
 }
 
 TEST_P(Transports, AutoDetectsFailuresWithoutUdp) {

@@ -234,8 +234,9 @@ Finding outdated_members(const Names& names, bool are_the_cluster) {
 }
 
 Finding judge_versions(const AgentFacts& agent) {
-  if (!agent.outdated_absent.empty())
+  if (!agent.outdated_absent.empty()) {
     return outdated_members(agent.outdated_absent, agent.shut_out);
+  }
   if (const Names old = listed_outdated(agent); !old.empty()) {
     return outdated_members(old,
                             2 * std::ssize(old) > std::ranges::count_if(agent.members, is_running));

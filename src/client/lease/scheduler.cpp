@@ -28,7 +28,7 @@ Scheduler::Scheduler(io::EventLoop& loop, io::CallbackPool& pool, Backend& backe
 
 void Scheduler::resign(const SeatPtr& seat) {
   {
-    const std::lock_guard lock(leaving_mutex_);
+    const std::scoped_lock lock(leaving_mutex_);
     if (!seat->resign()) return;
     leaving_.emplace(seat->key(), seat);
   }
@@ -83,7 +83,7 @@ void Scheduler::add(const SeatPtr& seat) {
 
 void Scheduler::on_ended(Key key) {
   seats_.erase(key);
-  const std::lock_guard lock(leaving_mutex_);
+  const std::scoped_lock lock(leaving_mutex_);
   leaving_.erase(key);
 }
 

@@ -41,7 +41,7 @@ Node::State::State(Config config, std::uint64_t boot, std::uint64_t seed, Instan
       streams_(context),
       lost_members_(context, pings_),
       standing_aside_(context, pings_),
-      anti_entropy_(context, pings_, exchanges_, facts_, *this, membership_.outdated()),
+      anti_entropy_(context, pings_, exchanges_, facts_, *this),
       joiner_(context, exchanges_, membership_, name_claim_, *this),
       leaver_(context, pings_),
       peer_saver_(context) {

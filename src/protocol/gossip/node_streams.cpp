@@ -272,7 +272,7 @@ void Node::State::on_batch_reply(const wire::StreamMessage& message) {
 void Node::State::on_sync_reply(ExchangeId id, const wire::StreamMessage& message) {
   if (const auto* entries = std::get_if<wire::SyncEntries>(&message)) {
     settings_.on_compared(entries->settings);
-    anti_entropy_.on_entries(id, *entries);
+    anti_entropy_.on_entries(id, membership_.outdated().without_refused(*entries));
   } else if (const auto* records = std::get_if<wire::SyncRecords>(&message)) {
     anti_entropy_.on_records(id, *records);
   } else if (const auto* marks = std::get_if<wire::FactsMarks>(&message)) {

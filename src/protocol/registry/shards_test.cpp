@@ -75,6 +75,7 @@ class SharedGroup {
   Registry registry{sharing_cluster};
 };
 
+// NOLINTNEXTLINE(misc-multiple-inheritance): a fixture that is also the state under test
 class SharingTest : public testing::Test, protected SharedGroup {};
 
 TEST_F(SharingTest, MovesAShardOnlyWhenItsOwnerReleasesThatToken) {

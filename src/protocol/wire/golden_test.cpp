@@ -25,6 +25,7 @@ Envelope golden_envelope() {
   return {.cluster = cluster_hash("default"), .sender = a, .health = 0};
 }
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): that would only fail the tests
 const std::string envelope_hex =
     "52 43 01 00 8e 27 dd b3 00 00 00 00 "
     "08 07 06 05 04 03 02 01 10 0f 0e 0d 0c 0b 0a 09 00";
@@ -48,6 +49,7 @@ Update db1() {
           .incarnation = 2,
           .address = Address::v4(10, 0, 0, 1, 7420)};
 }
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): that would only fail the tests
 const std::string db1_hex =
     "00 03 fc 1c 02 00 00 00 01 00 00 00 00 00 00 00 "
     "18 17 16 15 14 13 12 11 20 1f 1e 1d 1c 1b 1a 19 0a 00 00 01 64 62 31";
@@ -140,6 +142,7 @@ TEST(GoldenTest, Heartbeats) {
             envelope_hex + " 06 05 00 00 00 01 01 03 02 01 1d 1c 1b 1a 19");
 }
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): that would only fail the tests
 const std::string settings_hex =
     "03 00 00 00 00 00 00 00 08 07 06 05 04 03 02 01 10 0f 0e 0d 0c 0b 0a 09 03 64 62 31 "
     "01 00 00 00 00 00 00 00 02 00 00 00 00 00 00 00 03 00 00 00 00 00 00 00 "

@@ -43,7 +43,7 @@ class PositionStreams::Feed {
 
   void put(const election::Position& news) {
     Shared position = std::make_shared<election::Position>(news);
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (!std::exchange(is_reading_, false) || !latest_ || election::is_news(*latest_, *position)) {
       ++version_;
     }

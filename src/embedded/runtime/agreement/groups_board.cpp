@@ -31,7 +31,7 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
   std::shared_ptr<const ClusterLeader> leader;
   std::shared_ptr<const Published> published;
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (is_stopped_) {
       return std::unexpected(Error{ErrorCode::closed, to_text(status_->status.trouble)});
     }
@@ -63,7 +63,7 @@ AgreementStatus GroupsBoard::status() const {
   std::shared_ptr<const Published> published;
   DurationHistogram write_times;
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     published = status_;
     write_times = write_times_;
   }
@@ -108,13 +108,13 @@ AgreementStatus GroupsBoard::status() const {
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {
   auto next = leader ? std::make_shared<const ClusterLeader>(std::move(*leader)) : nullptr;
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   if (!is_stopped_) std::swap(leader_, next);
 }
 
 void GroupsBoard::set_status(consensus::LogStatus status, Instant now) {
   auto next = std::make_shared<const Published>(Published{std::move(status), now});
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   if (!is_stopped_) std::swap(status_, next);
 }
 
@@ -122,7 +122,7 @@ void GroupsBoard::set_stopped(const std::string& why) {
   const auto last = std::make_shared<Published>();
   last->status.stale_for = stale_forever;
   last->status.trouble = last->status.unready = {consensus::Reason::Kind::stopped, why};
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   is_stopped_ = true;
   leader_ = nullptr;
   status_ = last;

@@ -59,7 +59,7 @@ class OwnCandidates final : public lease::Backend {
 
 std::expected<std::shared_ptr<lease::Scheduler>, Error> runtime::GroupsImpl::scheduler() {
   if (fork_.is_inherited()) return std::unexpected(forked_error());
-  const std::lock_guard lock(scheduler_mutex_);
+  const std::scoped_lock lock(scheduler_mutex_);
   if (scheduler_) return scheduler_;
   auto owner = std::make_unique<GroupsImpl>(loop_, [] { return false; });
   Groups& groups = *owner;

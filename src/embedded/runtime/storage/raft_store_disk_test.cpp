@@ -48,7 +48,7 @@ std::string fill_and_go_on(const std::filesystem::path& directory, std::string_v
   if (!store) return store.error().message;
   for (int tries = 0; tries < 20; ++tries) {
     const std::string refused = fill(*store, model, prng);
-    if (refused.find(expected) == std::string::npos) return "refused with: " + refused;
+    if (!refused.contains(expected)) return "refused with: " + refused;
   }
   make_room();
   for (int i = 0; i < 20; ++i) {

@@ -138,7 +138,7 @@ EventOrderChecker::Observer* EventOrderChecker::comparable(HostId host) {
 }
 
 void EventOrderChecker::compare_with_table(HostId host, const TableChanges& changes) {
-  Observer* observer = comparable(host);
+  const Observer* const observer = comparable(host);
   if (observer == nullptr) return;
   if (changes.is_first || !observer->is_compared) return compare_with_table(host);
   const gossip::MemberTable& table = world_.node(host).members();

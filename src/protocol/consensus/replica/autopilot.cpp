@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/consensus/replica/autopilot.hpp"
 
+#include "protocol/consensus/mutants.hpp"
+
 namespace rollcall::consensus {
 
 Autopilot::Autopilot(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader)

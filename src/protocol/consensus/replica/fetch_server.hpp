@@ -4,8 +4,13 @@
 
 #include <map>
 #include <set>
+#include <string>
 #include <string_view>
 #include <vector>
+
+#include "protocol/consensus/replica/leader_tracker.hpp"
+#include "protocol/consensus/replica/local_log.hpp"
+#include "protocol/consensus/replica/replica_context.hpp"
 
 namespace rollcall::consensus {
 

@@ -121,9 +121,8 @@ wire::SyncEntries AntiEntropy::answer(const wire::SyncOpen& open) const {
 
 void AntiEntropy::on_entries(ExchangeId id, const wire::SyncEntries& entries) {
   const auto differs = chosen(entries.buckets);
-  const std::vector<wire::SyncEntry> listed = outdated_.without_refused(entries.entries);
   std::unordered_map<std::uint64_t, std::uint64_t> theirs;
-  for (const wire::SyncEntry& entry : listed) {
+  for (const wire::SyncEntry& entry : entries.entries) {
     theirs.emplace(entry.name_hash, entry.record_hash);
   }
   wire::SyncRecords request;
@@ -146,7 +145,7 @@ void AntiEntropy::on_entries(ExchangeId id, const wire::SyncEntries& entries) {
       request.wanted.push_back(name_hash);
     }
   }
-  for (const wire::SyncEntry& entry : listed) {
+  for (const wire::SyncEntry& entry : entries.entries) {
     if (theirs.contains(entry.name_hash)) request.wanted.push_back(entry.name_hash);
   }
   if (request.wanted.empty()) return on_same_records(id, entries.facts);

@@ -10,7 +10,6 @@
 #include "protocol/gossip/detector/ping_log.hpp"
 #include "protocol/gossip/exchanges.hpp"
 #include "protocol/gossip/facts/fact_keeper.hpp"
-#include "protocol/gossip/membership/outdated_members.hpp"
 
 namespace rollcall::gossip {
 
@@ -34,13 +33,12 @@ class AntiEntropy {
   static constexpr unsigned settling_steps = 4;
 
   AntiEntropy(Context& context, PingLog& pings, Exchanges& exchanges, FactKeeper& facts,
-              Registrar& registrar, OutdatedMembers& outdated)
+              Registrar& registrar)
       : context_(context),
         pings_(pings),
         exchanges_(exchanges),
         facts_(facts),
-        registrar_(registrar),
-        outdated_(outdated) {}
+        registrar_(registrar) {}
 
   void start();
   void stop() { next_compare_ = never; }
@@ -80,7 +78,6 @@ class AntiEntropy {
   Exchanges& exchanges_;
   FactKeeper& facts_;
   Registrar& registrar_;
-  OutdatedMembers& outdated_;
   Instant next_compare_ = never;
   Instant next_allowed_{};
   bool has_synced_ = false;

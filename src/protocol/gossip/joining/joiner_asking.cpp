@@ -211,7 +211,7 @@ void Joiner::on_foreign(const Place& place, const wire::Update& answerer) {
 /// Empty unless the member that answers is too old. Then its fellows are noted too.
 std::string Joiner::refusal_of_outdated(const wire::JoinReply& reply) {
   if (reply.records.empty()) return {};
-  std::string refusal = membership_.refuse_if_outdated(reply.records.front());
+  const std::string refusal = membership_.refuse_if_outdated(reply.records.front());
   if (refusal.empty()) return {};
   has_asked_outdated_ = true;
   for (const wire::Update& record : reply.records) membership_.refuse_if_outdated(record);

@@ -54,19 +54,16 @@ std::string OutdatedMembers::refusal_of(const wire::Update& record) {
   return why;
 }
 
-std::vector<wire::SyncEntry> OutdatedMembers::without_refused(
-    const std::vector<wire::SyncEntry>& entries) {
+wire::SyncEntries OutdatedMembers::without_refused(wire::SyncEntries answer) {
   std::unordered_map<std::uint64_t, Refused*> by_hash;
   for (Refused& one : refused_ | std::views::values) by_hash.emplace(one.record_hash, &one);
-  std::vector<wire::SyncEntry> rest;
-  for (const wire::SyncEntry& entry : entries) {
-    if (const auto found = by_hash.find(entry.record_hash); found != by_hash.end()) {
-      found->second->heard = context_.now;
-    } else {
-      rest.push_back(entry);
-    }
-  }
-  return rest;
+  std::erase_if(answer.entries, [&](const wire::SyncEntry& entry) {
+    const auto found = by_hash.find(entry.record_hash);
+    if (found == by_hash.end()) return false;
+    found->second->heard = context_.now;
+    return true;
+  });
+  return answer;
 }
 
 void OutdatedMembers::on_deadline() {

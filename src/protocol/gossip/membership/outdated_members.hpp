@@ -8,7 +8,6 @@
 #include <map>
 #include <ranges>
 #include <string>
-#include <vector>
 
 #include "protocol/gossip/context.hpp"
 
@@ -32,7 +31,7 @@ class OutdatedMembers {
   std::string refusal_of(const wire::Update& record);
   /// Leaves out the entries for records that were refused. A member of the previous release lists
   /// them, and that difference must not keep the two from comparing their facts.
-  std::vector<wire::SyncEntry> without_refused(const std::vector<wire::SyncEntry>& entries);
+  wire::SyncEntries without_refused(wire::SyncEntries answer);
 
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const { return next_expiry_; }
