@@ -75,6 +75,10 @@ class Work:
     async def stopping(self) -> None:
         await until(lambda: self.is_stopping, f"{self} is told to stop")
 
+    def set_meta(self, step: str) -> "Job":
+        """Starts a job that replaces the meta with the one key `step`."""
+        return self.job.driver.job("set-meta", f"{self.job.name} {self.shard} {self.token} {step}")
+
     def finish(self, outcome: str = "ok") -> None:
         if self.is_running:
             self.returned = now()

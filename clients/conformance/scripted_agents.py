@@ -5,6 +5,7 @@
 They decide nothing by themselves. A lock or a leadership is granted at its join unless the case
 says otherwise, and no lease runs out.
 """
+import collections
 import dataclasses
 import functools
 import itertools
@@ -105,6 +106,10 @@ class ScriptedAgents:
         self.without_quorum: set[int] = set()
         #: The agents that have refused a request as one of another cluster, once for each.
         self.refusals: list[int] = []
+        #: The agent that has got each call of `set_meta`, and the call's meta.
+        self.meta_calls: list[tuple[int, dict[str, str]]] = []
+        #: Each answers one such call, or leaves it open. Without one, the call succeeds.
+        self.meta_scripts: collections.deque[Callable[[Exchange], None]] = collections.deque()
         self._stage = stage
         self._api_token = secrets.token_urlsafe()
         self._by_id: dict[str, Hold] = {}
@@ -225,6 +230,10 @@ class ScriptedAgents:
         expect(0 < len(all_fields) <= CALLS_MAX, f"a request has {len(all_fields)} calls")
         timeout = seconds_of(exchange.query.get("timeout", ""))
         expect(timeout, "a request lacks `?timeout=`, or its unit")
+        if any(fields["action"] == "set_meta" for fields in all_fields):
+            expect(len(all_fields) == 1, "a call of `set_meta` shares its request")
+            self._on_meta(agent, exchange, all_fields[0])
+            return
         request = Request(self, exchange, [
             Call(self._hold_of(fields), fields, agent, beside, exchange.connection, now(), timeout)
             for fields in all_fields])
@@ -237,6 +246,16 @@ class ScriptedAgents:
                 self._stage.spawn(rule.script(request))
                 return
         request.answer()
+
+    def _on_meta(self, agent: int, exchange: Exchange, fields: dict[str, Any]) -> None:
+        hold = self._by_id[fields["id"]]
+        expect(fields["group"] == hold.group and fields["ticket"] in hold.tickets,
+               f"`set_meta` lacks the group or a ticket of {hold}")
+        self.meta_calls.append((agent, fields["meta"]))
+        if self.meta_scripts:
+            self.meta_scripts.popleft()(exchange)
+        else:
+            exchange.write(http_server.response(200, {"answers": [{"position": FUTURE}]}))
 
     def _hold_of(self, fields: dict[str, Any]) -> Hold:
         expect(fields["action"] == "hold", f"a call has the action {fields['action']}")

@@ -238,10 +238,13 @@ func (a *agent) stranger(status int) *failure {
 	return f
 }
 
-// encode is for values that always have a JSON form.
+// encode is for values that always have a JSON form. It at most doubles the size of a name.
 func encode(value any) []byte {
-	data, _ := json.Marshal(value)
-	return data
+	var data bytes.Buffer
+	encoder := json.NewEncoder(&data)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(value)
+	return bytes.TrimSpace(data.Bytes())
 }
 
 func durationText(d time.Duration) string {

@@ -60,6 +60,17 @@ func (a *agents) pick(tried attempts) (*agent, context.Context) {
 	return a.all[a.current], a.visit
 }
 
+// peek returns the agent that pick would, but the client stays where it is.
+func (a *agents) peek(tried attempts) *agent {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	next := a.current
+	for tried.has(a.all[next]) {
+		next = (next + 1) % len(a.all)
+	}
+	return a.all[next]
+}
+
 // leave moves on if this is the current agent, and there is another.
 func (a *agents) leave(failed *agent) {
 	a.mu.Lock()

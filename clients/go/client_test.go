@@ -9,11 +9,14 @@ package rollcall
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"iter"
 	"log/slog"
 	"os"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -182,6 +185,71 @@ func TestWatcherSeesTheLeadersAddressAndMeta(t *testing.T) {
 		return io.EOF
 	}, WithAddress("10.0.0.1:80"), WithMeta(map[string]string{"zone": "eu-1"}))
 	expectError(t, err, nil)
+}
+
+func firstLeader(t *testing.T, client *Client, group string) *Member {
+	next, stop := iter.Pull2(client.WatchLeader(background, group))
+	defer stop()
+	leader, err, _ := next()
+	expectError(t, err, nil)
+	return leader
+}
+
+func TestSetMetaReplacesTheMetaUntilTheLeaseIsLost(t *testing.T) {
+	client := connect(t, io.Discard)
+	err := client.Lock(background, t.Name(), func(ctx context.Context, lease *Lease) error {
+		expectError(t, lease.SetMeta(ctx, map[string]string{"step": "<é>"}), nil)
+		for _, value := range []string{"\xff", strings.Repeat("x", 1025), strings.Repeat("x", 1<<16)} {
+			expectError(t, lease.SetMeta(ctx, map[string]string{"step": value}), ErrInvalid)
+		}
+		if meta := firstLeader(t, client, t.Name()).Meta; meta["step"] != "<é>" || meta["zone"] != "" {
+			t.Errorf("got the meta %v", meta)
+		}
+		expectError(t, lease.SetMeta(ctx, nil), nil)
+		if meta := firstLeader(t, client, t.Name()).Meta; meta["step"] != "" {
+			t.Errorf("got the meta %v", meta)
+		}
+		oversleep()
+		expectError(t, lease.SetMeta(ctx, nil), ErrLost)
+		return nil
+	}, WithMeta(map[string]string{"zone": "eu-1"}))
+	expectError(t, err, ErrLost)
+}
+
+func TestAnyTextNamesALock(t *testing.T) {
+	client := connect(t, io.Discard)
+	for _, name := range []string{"..", "a b", "100%s", "\ufffd", strings.Repeat("🔒", 64)} {
+		err := client.TryLock(background, name, func(context.Context, *Lease) error {
+			if firstLeader(t, client, name) == nil {
+				t.Errorf("the watch of %q shows no leader", name)
+			}
+			return client.TryLock(background, name, nothing)
+		})
+		if !errors.Is(err, ErrHeld) || !strings.Contains(err.Error(), name+" is held") {
+			t.Errorf("got %v for %q", err, name)
+		}
+	}
+	for _, name := range []string{"", "a\n", "a\x7f", "a\u009f", "a\xff", "\xed\xa0\xbd", "auto",
+		"cluster", strings.Repeat("🔒", 64) + "x"} {
+		expectError(t, client.TryLock(background, name, nothing), ErrInvalid)
+	}
+	for _, err := range client.WatchLeader(background, "a\xff") {
+		expectError(t, err, ErrInvalid)
+		break
+	}
+}
+
+func TestManyWatchesWithLongNamesFitIntoTheirRequests(t *testing.T) {
+	client := connect(t, io.Discard)
+	var watches sync.WaitGroup
+	for i := range 600 {
+		watches.Add(1)
+		go func() {
+			defer watches.Done()
+			firstLeader(t, client, fmt.Sprintf("%03d%s", i, strings.Repeat(`"<`[i%2:][:1], 253)))
+		}()
+	}
+	watches.Wait()
 }
 
 func TestLookupShowsEveryFieldOfAService(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 )
 
 // Test for these with [errors.Is]. The error that you get has a message with the details.
@@ -24,10 +25,10 @@ var (
 	ErrInvalid = errors.New("rollcall: a value is not allowed")
 	// ErrDenied means that the API token or a certificate is refused.
 	ErrDenied = errors.New("rollcall: access is denied")
-	// ErrConflict means that the group has another limit or number of shards, that a service's id
-	// is taken, or that the cluster is at one of its limits.
+	// ErrConflict means that the group has plain members, another limit or another number of
+	// shards, that a service's id is taken, or that the cluster is at one of its limits.
 	ErrConflict = errors.New("rollcall: the cluster refuses this")
-	// ErrTooOld means that the agents must be upgraded to 0.4.0 or later.
+	// ErrTooOld means that the agents must be upgraded. The message names the version.
 	ErrTooOld = errors.New("rollcall: the agent is too old")
 	// ErrClosed means that the client is closed.
 	ErrClosed = errors.New("rollcall: the client is closed")
@@ -82,10 +83,12 @@ func (a *agent) failureOf(status int, detail errorDetail) *failure {
 	case detail.Code == "unknown-stream":
 		f.message = "the agent at " + a.name + " " + unknownStream
 	case detail.Code == "unknown-path":
-		return a.tooOld()
+		return a.tooOld("0.4.0")
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		f.kind, f.isRefusal = ErrDenied, true
 		f.message += " (the API token comes from Config.Token or ROLLCALL_TOKEN)"
+	case status == http.StatusConflict && strings.HasPrefix(detail.Message, "needs-upgrade:"):
+		f.kind, f.isRefusal = ErrTooOld, true
 	case status == http.StatusConflict:
 		f.kind, f.isRefusal = ErrConflict, true
 	default:
@@ -94,8 +97,9 @@ func (a *agent) failureOf(status int, detail errorDetail) *failure {
 	return f
 }
 
-func (a *agent) tooOld() *failure {
-	err := newError(ErrTooOld, "the agent at %s is too old; upgrade it to 0.4.0 or later", a.name)
+func (a *agent) tooOld(version string) *failure {
+	err := newError(ErrTooOld, "the agent at %s is too old; upgrade it to %s or later",
+		a.name, version)
 	return &failure{detailedError: err, agent: a, isRefusal: true}
 }
 

@@ -19,8 +19,8 @@ const (
 	feedPause = time.Second
 	// staleStayMin lets watches of services get their state even if every agent is stale.
 	staleStayMin = 2 * time.Second
-	// watchChangesMax keeps a request below 64 KiB.
-	watchChangesMax = 150
+	// watchChangesMax keeps a request below 64 KiB, even if JSON doubles the size of each name.
+	watchChangesMax = 100
 )
 
 // errReopen ends a stream through no fault of its agent.

@@ -124,6 +124,21 @@ func (h *hold) lossAtEnd() error {
 	return h.state.lossAtEnd
 }
 
+func (h *hold) ticket() string {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.state.ticket
+}
+
+// onGone takes the news that the cluster has ended the hold, from a call that is not its own.
+func (h *hold) onGone(message string) {
+	h.change(func(clock.Moment) {
+		if h.state.loss == nil {
+			h.state.lose(h.state.endedError(message))
+		}
+	})
+}
+
 func (h *hold) ring() {
 	h.change(func(clock.Moment) { h.state.hasNews = true })
 }
@@ -159,10 +174,6 @@ func (h *hold) onAnswer(c call, a answer, sent clock.Moment) {
 		h.isCalling = false
 		h.state.onAnswer(c, a, sent, now)
 	})
-	if a.LeaderPlain {
-		h.session.log.warnRarely("the leader is a plain group member, which never ends its turn",
-			nil, "group", c.Group, "leader", a.Leader)
-	}
 }
 
 func (h *hold) onFailure(c call, f *failure, sent clock.Moment) {

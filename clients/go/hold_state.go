@@ -37,16 +37,15 @@ type call struct {
 }
 
 type answer struct {
-	Ticket      string
-	ValidMs     int64 `json:"valid_ms"`
-	AgainMs     int64 `json:"again_ms"`
-	Watched     bool
-	Grants      []grant
-	Leader      string
-	LeaderPlain bool `json:"leader_plain"`
-	Ended       *struct{ Reason, Message string }
-	Status      int
-	Error       *errorDetail
+	Ticket  string
+	ValidMs int64 `json:"valid_ms"`
+	AgainMs int64 `json:"again_ms"`
+	Watched bool
+	Grants  []grant
+	Leader  string
+	Ended   *struct{ Reason, Message string }
+	Status  int
+	Error   *errorDetail
 	// isLeaderLeaving means that the leader is a hold of this client whose work has returned.
 	isLeaderLeaving bool
 }
@@ -226,20 +225,20 @@ func (s *holdState) onAnswer(c call, a answer, sent, now clock.Moment) {
 	case c.End && a.Ended != nil:
 		s.isFinished = true
 		if a.Ended.Reason != "left" && !s.mayHaveEnded {
-			s.lossAtEnd = s.endedError(a)
+			s.lossAtEnd = s.endedError(a.Ended.Message)
 		}
 	case c.End:
 		s.retryAfter(sent)
 	case s.isEnding || s.loss != nil: // (3)
 	case a.Ended != nil:
-		s.lose(s.endedError(a))
+		s.lose(s.endedError(a.Ended.Message))
 	default:
 		s.onRenewal(a, sent, now)
 	}
 }
 
-func (s *holdState) endedError(a answer) error {
-	return newError(ErrLost, "the lease of %s has ended: %s", s.terms.group, a.Ended.Message)
+func (s *holdState) endedError(message string) error {
+	return newError(ErrLost, "the lease of %s has ended: %s", s.terms.group, message)
 }
 
 func (s *holdState) onRenewal(a answer, sent, now clock.Moment) {

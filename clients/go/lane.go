@@ -156,7 +156,7 @@ func (l *lane) exchange(b batch) ([]answer, *failure) {
 				!slices.ContainsFunc(reply.Answers, func(a answer) bool { return !a.isWellFormed() })
 		})
 	if failed != nil && failed.code == "invalid-value" {
-		return nil, b.agent.tooOld()
+		return nil, b.agent.tooOld("0.4.0")
 	}
 	if reply.UnknownBell {
 		l.session.feed.onUnknown(bell)

@@ -47,7 +47,7 @@ type instanceList struct {
 // with a majority knows of none. If no agent answers for about five seconds, the error is
 // [ErrUnavailable].
 func (c *Client) Lookup(ctx context.Context, name string) ([]Instance, error) {
-	if err := checkName(name); err != nil {
+	if err := checkServiceName(name); err != nil {
 		return nil, err
 	}
 	ctx, cancel := c.untilClosed(ctx)

@@ -93,6 +93,9 @@ type memberTerms struct {
 
 // newTerms checks what could disturb the client's other holds. The agent checks the rest.
 func newTerms(t terms, options []Option) (*terms, error) {
+	if err := checkGroupName(t.group); err != nil {
+		return nil, err
+	}
 	isTry := t.wait != nil
 	t.ttl, t.giveUpAt, t.wasAccepted = defaultTTL, never, new(atomic.Bool)
 	t.wantsWitness = os.Getpid() == 1

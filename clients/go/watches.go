@@ -10,11 +10,11 @@ import (
 	"maps"
 	"math"
 	"reflect"
-	"regexp"
 	"slices"
 )
 
-// Member is a process in a group, with what it has given to [WithAddress] and [WithMeta].
+// Member is a process in a group, with what it has given to [WithAddress], and to
+// [WithMeta] or [Lease.SetMeta].
 type Member struct {
 	ID      string
 	Address string
@@ -78,6 +78,10 @@ func follow[T any](ctx context.Context, c *Client, w watch,
 	newDecoder func() decoder[T]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		var none T
+		checkName := checkGroupName
+		if w.Type == "service" {
+			checkName = checkServiceName
+		}
 		if err := checkName(w.Name); err != nil {
 			yield(none, err)
 			return
@@ -110,18 +114,6 @@ func follow[T any](ctx context.Context, c *Client, w watch,
 		}
 		yield(none, stopError(ctx))
 	}
-}
-
-var namePattern = regexp.MustCompile(`^\w[\w.:/-]{0,127}$|^-[\w.-]{0,127}$`)
-
-// checkName refuses what is neither a group's name nor a service's, so that it spoils no request.
-func checkName(name string) error {
-	if !namePattern.MatchString(name) {
-		return newError(ErrInvalid,
-			"found the name %.200q; allowed: 1 to 128 letters, digits, '.', '_' or '-', "+
-				"and for a group also ':' or '/'", name)
-	}
-	return nil
 }
 
 // leaderTracker applies a group's changes, which name the details of a member only once.

@@ -125,7 +125,7 @@ async def a_watch_follows_the_leader_through_a_restart(stage: Stage) -> None:
     driver = await cluster.driver()
     watch = driver.job("watch-leader", "billing/scheduler")
     await watch.shows("-")
-    await driver.job("watch-leader", "_billing").done("invalid")
+    await driver.job("watch-leader", "x" * 257).done("invalid")
     await join(agent, "first", "10.0.0.1:80")
     await join(agent, "second", "10.0.0.2:80")
     await watch.shows("10.0.0.1:80")
@@ -138,6 +138,25 @@ async def a_watch_follows_the_leader_through_a_restart(stage: Stage) -> None:
     await leave(agent, "second")
     await watch.shows("-")
     expect(watch.states.count(["-"]) == 2, "the watch has said that nobody leads while one did")
+
+
+@real("discovery")
+async def a_watch_follows_a_successor_that_was_not_next_in_line(stage: Stage) -> None:
+    cluster = await Cluster.start(stage)
+    agent, = cluster.agents
+    driver = await cluster.driver()
+    holds = [{"action": "hold", "group": "scheduler", "id": f"5d0{n}"} for n in range(3)]
+    for number, hold in enumerate(holds):
+        member = {"ttl": "10m", "address": f"10.0.0.{number}:80"}
+        await agent.ask("POST", "/v1/leases", {"calls": [hold | {"member": member}]})
+    watch = driver.job("watch-leader", "scheduler")
+    await watch.shows("10.0.0.0:80")
+    await agent.ask("POST", "/v1/groups/scheduler/members/5d00/drain?to=5d02")
+    await agent.ask("POST", "/v1/leases", {"calls": [holds[0] | {"end": True}]})
+    await until(lambda: watch.states[-1] not in (["10.0.0.0:80"], ["-"]), "another leader shows")
+    expect(["10.0.0.1:80"] not in watch.states, "the watch has followed the order of joining")
+    await watch.shows("10.0.0.2:80")
+    await driver.job("watch-leader", "scheduler").shows("10.0.0.2:80")
 
 
 @real("discovery")

@@ -97,8 +97,33 @@ async def a_wrong_token_name_or_count_is_refused(stage: Stage) -> None:
     await driver.job("shards", "clicks", 4).started()
     await driver.job("shards", "clicks", 8).done("conflict")
     await driver.job("shards", "views", 4097).done("invalid")
-    await driver.job("lock", "report!").done("invalid")
+    await driver.job("lock", "x" * 257).done("invalid")
     await driver.job("lead", "scheduler", ttl=0.5).done("invalid")
+
+
+@real()
+async def any_text_names_a_lock(stage: Stage) -> None:
+    cluster = await Cluster.start(stage)
+    first, second = await cluster.driver(), await cluster.driver()
+    names = (".", "..", "/", "%2F", "a+b", "a?b#c", '"\\', "Zo\u00eb", "zo\u00eb", "zoe\u0308",
+             "\U0001f512" * 64)
+    for name in names:
+        await first.job("try", name).started()
+    for name in names:
+        await second.job("try", name).done("held")
+    for name in ("a\x7f", "a\x9f", "\u00eb" * 129):
+        await first.job("try", name).done("invalid")
+
+
+@real()
+async def a_lock_on_a_group_of_plain_members_is_refused(stage: Stage) -> None:
+    cluster = await Cluster.start(stage)
+    await cluster.agents[0].ask("PUT", "/v1/groups/web/members/web-1", {})
+    driver = await cluster.driver()
+    for kind in ("lock", "lead"):
+        job = driver.job(kind, "web")
+        await job.done("conflict")
+        expect("plain members" in job.message, f"the error does not say why: {job.message}")
 
 
 @real("tls")

@@ -21,7 +21,7 @@ struct work {
 };
 
 struct job {
-  char kind[16], name[32], group[160], details[96];  // without a name, the slot is free
+  char kind[16], name[32], group[300], details[96];  // without a name, the slot is free
   uint32_t count, running;
   bool is_cancelled;
   rollcall_candidate* candidate;
@@ -146,7 +146,7 @@ static void poll_job(struct job* job) {
 static void add_job(const char* line) {
   struct job* job = find_job("");
   long ttl_ms = 0;
-  if (job == NULL || sscanf(line, "%15s %31s %159s %ld %" SCNu32, job->kind, job->name, job->group,
+  if (job == NULL || sscanf(line, "%15s %31s %299s %ld %" SCNu32, job->kind, job->name, job->group,
                             &ttl_ms, &job->count) != 5) {
     fprintf(stderr, "a malformed job, or more than %d: %s", JOBS_MAX, line);
     exit(1);

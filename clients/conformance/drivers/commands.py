@@ -9,6 +9,8 @@ import sys
 import time
 from collections.abc import Awaitable, Callable
 
+SetMeta = Callable[[dict[str, str]], Awaitable[None]]
+
 
 class WorkFailed(Exception):
     """What the work raises after `return … error`."""
@@ -27,6 +29,7 @@ class Job:
 class _Work:
     check: Callable[[], str]
     outcome: "asyncio.Future[str]"
+    set_meta: SetMeta | None
 
 
 def say(*words: object) -> None:
@@ -55,13 +58,14 @@ class Driver(abc.ABC):
         """Answers a command that belongs to one of the driver's features."""
 
     async def work(self, job: Job, shard: int, token: int, check: Callable[[], str],
-                   wait_stop: Callable[[], Awaitable[object]]) -> None:
+                   wait_stop: Callable[[], Awaitable[object]],
+                   set_meta: SetMeta | None = None) -> None:
         async def report_stop() -> None:
             await wait_stop()
             say("stopping", *key)
 
         key = (job.name, shard, token)
-        self._works[key] = work = _Work(check, asyncio.Future())
+        self._works[key] = work = _Work(check, asyncio.Future(), set_meta)
         say("started", *key)
         reporter = asyncio.create_task(report_stop())
         try:
@@ -88,6 +92,10 @@ class Driver(abc.ABC):
                 self._start(name, self.run_job(job))
             case ["lookup" | "watch-service" | "watch-leader" | "watch-shards" as kind, name, what]:
                 self._start(name, self.run_job(Job(kind, name, what)))
+            case ["set-meta", name, holder, shard, token, step]:
+                set_meta = self._works[holder, int(shard), int(token)].set_meta
+                assert set_meta, "this driver lacks the feature set-meta"
+                self._start(name, set_meta({"step": step}))
             case ["close", name]:
                 self._start(name, self._close(list(self._jobs)))
             case ["cancel", name]:

@@ -56,7 +56,7 @@ class ReferenceDriver(Driver):
                     return "lost"
                 return "watched" if lease.hold.is_watched else "held"
 
-            await self.work(job, lease.shard, lease.token, check, lease.stop.wait)
+            await self.work(job, lease.shard, lease.token, check, lease.stop.wait, lease.set_meta)
 
         has_shards = job.kind == "shards"
         terms = Terms(job.group, job.ttl, limit=1 if has_shards else job.count,
@@ -86,7 +86,7 @@ class ReferenceDriver(Driver):
 
 async def main() -> None:
     await ReferenceDriver().serve("hold", "bell", "batches", "clock", "witness", "shard-of", "tls",
-                                  "discovery")
+                                  "discovery", "set-meta")
 
 
 if __name__ == "__main__":

@@ -34,6 +34,12 @@ export class Agents {
     return this.#current;
   }
 
+  /** The agent that `pick` would give, but the client stays where it is. */
+  peek(tried: Attempts): Agent {
+    const onward = this.#all.slice(this.#all.indexOf(this.#current));
+    return [...onward, ...this.#all].find((agent) => !tried.has(agent.name)) ?? this.#current;
+  }
+
   /** Moves on if this is the current agent, and there is another. */
   leave(failed: Agent): void {
     if (failed === this.#current)

@@ -8,6 +8,7 @@ import { InvalidError } from './errors.js';
 export const DEFAULT_TTL_MS = 10_000;
 /** Leaves room in 64 KiB for what stands beside the calls. */
 export const REQUEST_BYTES_MAX = 60_000;
+const GROUP_NAME_BYTES_MAX = 256;
 
 export function refuse(field: string, found: unknown, allowed: string): never {
   const shown = inspect(found, { depth: 0, maxStringLength: 200, breakLength: Infinity });
@@ -32,13 +33,23 @@ export function checkTtl(ttlMs = DEFAULT_TTL_MS): number {
   return checkNumber('ttlMs', ttlMs, 1000, 24 * 3_600_000);
 }
 
-export function checkName(name: unknown): void {
-  if (typeof name === 'string' && /^[\w-][\w.:/-]{0,127}$/.test(name)) return;
-  refuse(
-    'name',
-    name,
-    "1 to 128 letters, digits, '.', '_' or '-', and for a group also ':' or '/'",
-  );
+/** It also refuses a lone surrogate, which has no form in UTF-8. */
+export function checkGroupName(name: unknown): void {
+  const isText = typeof name === 'string' && /^[^\p{Cc}\p{Surrogate}]+$/u.test(name);
+  if (isText && Buffer.byteLength(name) <= GROUP_NAME_BYTES_MAX) return;
+  refuse('name', name, '1 to 256 bytes of UTF-8 without control characters');
+}
+
+export function checkServiceName(name: unknown): void {
+  if (typeof name === 'string' && /^[\w-][\w.-]{0,127}$/.test(name)) return;
+  refuse('name', name, "1 to 128 letters, digits, '.', '_' or '-'");
+}
+
+/** JSON would show a Map as an empty object, and so erase the meta. */
+export function checkMeta(meta: unknown): void {
+  const isObject = Object.prototype.toString.call(meta) === '[object Object]';
+  if (isObject && Object.values(meta as object).every((value) => typeof value === 'string')) return;
+  refuse('meta', meta, 'an object whose values are strings');
 }
 
 /** Returns the value in JSON. */

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AsyncResource } from 'node:async_hooks';
 import { Agents, retry } from './agents.js';
-import { checkKeys, checkName, refuse } from './checks.js';
+import { checkGroupName, checkKeys, checkServiceName, refuse } from './checks.js';
 import { loadCredentials } from './credentials.js';
 import { ClosedError } from './errors.js';
 import type { Watch } from './feed.js';
@@ -114,7 +114,7 @@ export class Client {
    * majority knows of none. If no agent answers for about 5 s, it throws an `UnavailableError`.
    */
   async lookup(name: string, options: CallOptions = {}): Promise<Instance[]> {
-    checkName(name);
+    checkServiceName(name);
     checkKeys(options, ['signal']);
     return this.#run(options, (signal) => this.#lookups.lookUp(name, signal));
   }
@@ -183,7 +183,8 @@ export class Client {
     decode: watches.Decoder<T>,
     options: CallOptions,
   ): AsyncGenerator<T, void> {
-    checkName(request.name);
+    if (request.type === 'service') checkServiceName(request.name);
+    else checkGroupName(request.name);
     checkKeys(options, ['signal']);
     const scope = new Scope(options.signal, this.#closing.signal);
     const letExit = keepAlive();

@@ -25,12 +25,12 @@ export class InvalidError extends RollcallError {}
 export class DeniedError extends RollcallError {}
 
 /**
- * The group has another limit or number of shards, a service's id is taken, or the cluster is at
- * one of its limits.
+ * The group has plain members, another limit or another number of shards, a service's id is taken,
+ * or the cluster is at one of its limits.
  */
 export class ConflictError extends RollcallError {}
 
-/** The agents must be upgraded to 0.4.0 or later. */
+/** The agents must be upgraded. The message names the version. */
 export class TooOldError extends RollcallError {}
 
 /** The client is closed. */

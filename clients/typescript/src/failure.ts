@@ -53,7 +53,9 @@ export class Failure extends Error {
     if (status < 400 || status >= 500 || status === 408 || code === 'unknown-stream') {
       return failure;
     }
-    if (code === 'unknown-path') return Failure.tooOld(agent);
+    if (code === 'unknown-path') return Failure.tooOld(agent, '0.4.0');
+    if (status === 409 && message.startsWith('needs-upgrade:'))
+      return failure.asRefusal(TooOldError);
     if (status !== 401 && status !== 403) {
       return failure.asRefusal(status === 409 ? ConflictError : InvalidError);
     }
@@ -61,8 +63,8 @@ export class Failure extends Error {
     return failure.asRefusal(DeniedError);
   }
 
-  static tooOld(agent: string): Failure {
-    const message = `the agent at ${agent} is too old; upgrade it to 0.4.0 or later`;
+  static tooOld(agent: string, version: string): Failure {
+    const message = `the agent at ${agent} is too old; upgrade it to ${version} or later`;
     return new Failure(agent, message).asRefusal(TooOldError);
   }
 

@@ -12,8 +12,8 @@ const STREAM_TIMEOUT_MS = 4000;
 const PAUSE_MS = 1000;
 /** Lets watches of services get their state even if every agent is stale. */
 const STALE_STAY_MS = 2000;
-/** Keeps a request below 64 KiB. */
-const CHANGES_MAX = 150;
+/** Keeps a request below 64 KiB, even if JSON doubles the size of each name. */
+const CHANGES_MAX = 100;
 /** Ends a stream through no fault of its agent. */
 const REOPEN = 'the stream is no longer needed here';
 

@@ -3,9 +3,11 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { Pool } from './agent.js';
+import type { LostError } from './errors.js';
 import type { Failure } from './failure.js';
 import { type Answer, type Call, HoldState } from './hold_state.js';
 import { HeldGrant } from './lease.js';
+import { setMeta } from './meta.js';
 import type { Session } from './session.js';
 import { onAbort } from './signals.js';
 import type { Terms } from './terms.js';
@@ -42,7 +44,7 @@ export class Hold {
   ) {
     const id = ID_PREFIX + randomBytes(12).toString('hex');
     this.state = new HoldState(id, terms, session.agents.count, (grant) => {
-      const held = new HeldGrant(grant, signal, this.state);
+      const held = new HeldGrant(grant, signal, this.state, this.#setMeta.bind(this));
       void Promise.resolve(held)
         .then(work)
         .then(() => this.#change((now) => this.state.release(held, now)));
@@ -81,11 +83,6 @@ export class Hold {
     }
     this.#isCalling = false;
     this.#change((now) => this.state.onAnswer(call, answer, sent, now));
-    if ('ended' in answer || !answer.leader_plain) return;
-    this.session.logger.warnRarely(
-      'the leader is a plain group member, which never ends its turn',
-      `${answer.leader ?? ''} in ${call.group}`,
-    );
   }
 
   onFailure(call: Call, failure: Failure, sent: Moment): void {
@@ -95,6 +92,12 @@ export class Hold {
     if (warning === undefined) return;
     const topic = 'no agent grants or renews leases; still trying';
     this.session.logger.warnRarely(topic, `${call.group}: ${warning.message}`, warning.kind);
+  }
+
+  async #setMeta(meta: unknown, loss: () => LostError | undefined): Promise<void> {
+    const { terms, id, ticket } = this.state;
+    const onGone = (message: string): void => this.#change(() => this.state.onGone(message));
+    await setMeta(this.session, { group: terms.group, id, ticket, meta }, { loss, onGone });
   }
 
   /** Applies a change to the state, and then does what is due. */

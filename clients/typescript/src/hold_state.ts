@@ -42,7 +42,6 @@ export interface Renewal {
   watched?: boolean;
   grants: Grant[];
   leader?: string;
-  leader_plain?: boolean;
   /** The client adds this: the leader is one of its own holds, whose work has returned. */
   isLeaderLeaving?: boolean;
 }
@@ -115,6 +114,10 @@ export class HoldState {
     return this.#isFinished || (this.isEnding && !this.#mayHaveJoined);
   }
 
+  get ticket(): string | undefined {
+    return this.#ticket;
+  }
+
   get nextCallAt(): number {
     return this.hasNews ? this.#notBefore : this.#due;
   }
@@ -166,6 +169,11 @@ export class HoldState {
     else if (listed) this.#take(listed, now);
   }
 
+  /** The cluster has ended the hold. */
+  onGone(message: string): void {
+    if (!this.loss) this.#lose(this.#endedText(message));
+  }
+
   nextCall(): Call {
     const call: Call = { action: 'hold', group: this.terms.group, id: this.id };
     call.ticket = this.#ticket;
@@ -189,7 +197,7 @@ export class HoldState {
     } else if (this.isEnding || this.loss) {
       return; // (3)
     } else if ('ended' in answer) {
-      this.#lose(this.#endedText(answer.ended.message));
+      this.onGone(answer.ended.message);
     } else {
       this.#onRenewal(answer, sent, now);
     }

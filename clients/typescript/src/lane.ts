@@ -124,7 +124,8 @@ export class Lane {
       });
     } catch (error) {
       const failure = error as Failure;
-      const result = failure.code === 'invalid-value' ? Failure.tooOld(agent.name) : failure;
+      const result =
+        failure.code === 'invalid-value' ? Failure.tooOld(agent.name, '0.4.0') : failure;
       return batch.map((entry) => [entry, result]);
     }
   }

@@ -19,6 +19,7 @@ export class HeldGrant implements Running {
     { shard, token }: Grant,
     callerSignal: AbortSignal,
     private readonly hold: HoldState,
+    setMeta: (meta: unknown, loss: () => LostError | undefined) => Promise<void>,
   ) {
     const signal = (): AbortSignal => {
       hold.checkDeadline(readClock());
@@ -42,6 +43,7 @@ export class HeldGrant implements Running {
         const loss = this.loss();
         if (loss) throw loss;
       },
+      setMeta: (meta: unknown) => setMeta(meta, () => this.loss()),
     });
   }
 

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-import { checkBody, checkKeys, checkName, checkNumber, checkTtl, refuse } from './checks.js';
+import { checkBody, checkGroupName, checkKeys, checkNumber, checkTtl, refuse } from './checks.js';
 import type { ShardOptions, TryLockOptions } from './types.js';
 
 const COMMON = ['signal', 'ttlMs', 'address', 'meta', 'endsWithProcess'];
@@ -30,7 +30,7 @@ export function termsOf(
   options: TryLockOptions & ShardOptions,
   count: number | undefined,
 ): Terms {
-  checkName(group);
+  checkGroupName(group);
   checkKeys(options, OPTIONS[kind]);
   const { address, meta, limit = 1, waitMs = 0 } = options;
   const wantsWitness = options.endsWithProcess ?? process.pid === 1;

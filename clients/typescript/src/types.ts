@@ -78,6 +78,14 @@ export interface Lease {
    * It reads the clock, so it is also right just after a pause or a blocked event loop.
    */
   check(): void;
+  /**
+   * Replaces the meta that others see, and waits until that is committed. For a shard, that is the
+   * meta of its worker. A later turn begins with the option `meta` again.
+   *
+   * It throws a `LostError` if the lease is over, and a `TooOldError` unless all agents have 0.5.0.
+   * After an `UnavailableError`, the change may still take effect. Await it before the next change.
+   */
+  setMeta(meta: Readonly<Record<string, string>>): Promise<void>;
 }
 
 /**
@@ -86,7 +94,7 @@ export interface Lease {
  */
 export type Work<T = unknown> = (lease: Lease) => T | PromiseLike<T>;
 
-/** A process in a group, with the `address` and `meta` of its options. */
+/** A process in a group, with the `address` of its options and its latest meta. */
 export interface Member {
   readonly id: string;
   readonly address: string;

@@ -142,6 +142,50 @@ test("a watcher sees the leader's address and meta", async (t) => {
   });
 });
 
+async function firstLeader(client, group) {
+  for await (const leader of client.watchLeader(group)) return leader;
+}
+
+test('setMeta replaces the meta until the lease is lost', async (t) => {
+  const client = connect(t);
+  const locked = client.lock('meta', { meta: { zone: 'eu-1' } }, async (lease) => {
+    await lease.setMeta({ step: '<é>' });
+    const values = ['\ud83d', 80, 'x'.repeat(1025), 'x'.repeat(1 << 16)];
+    for (const meta of [undefined, null, [], new Map(), ...values.map((step) => ({ step }))]) {
+      await assert.rejects(lease.setMeta(meta), rollcall.InvalidError);
+    }
+    const { meta } = await firstLeader(client, 'meta');
+    assert.deepEqual([meta.step, meta.zone], ['<é>', undefined]);
+    await lease.setMeta({});
+    assert.equal((await firstLeader(client, 'meta')).meta.step, undefined);
+    oversleep();
+    await assert.rejects(lease.setMeta({}), rollcall.LostError);
+  });
+  await assert.rejects(locked, (error) => error instanceof rollcall.LostError && !error.cause);
+});
+
+test('any text names a lock', async (t) => {
+  const client = connect(t);
+  for (const name of ['..', 'a b', '100%s', '\ufffd', '🔒'.repeat(64)]) {
+    await client.tryLock(name, async () => {
+      assert.ok(await firstLeader(client, name));
+      const isHeld = (error) => error.message.startsWith(`${name} is held`);
+      await assert.rejects(client.tryLock(name, nothing), isHeld);
+    });
+  }
+  const tooLong = '🔒'.repeat(64) + 'x';
+  for (const name of ['', 'a\n', 'a\x7f', 'a\x9f', 'a\ud83d', 'auto', 'cluster', tooLong, 7]) {
+    await assert.rejects(client.tryLock(name, nothing), rollcall.InvalidError);
+  }
+  await assert.rejects(firstLeader(client, 'a\ud83d'), rollcall.InvalidError);
+});
+
+test('many watches with long names fit into their requests', async (t) => {
+  const client = connect(t);
+  const names = Array.from({ length: 300 }, (_, i) => `${i}`.padEnd(256, '"'));
+  await Promise.all(names.map((name) => firstLeader(client, name)));
+});
+
 test('a lookup shows every field of a service', async (t) => {
   const client = connect(t);
   const fields = { id: 'syslog-a', address: 'fd00::7', port: 514, tags: ['eu'], weight: 3 };

@@ -48,7 +48,8 @@ async function report(job, states, wordsOf) {
   for await (const state of states) say('state', job, ...wordsOf(state));
 }
 
-async function runJob([kind, job, name, ttl, count], signal) {
+async function runJob(words, signal) {
+  const [kind, job, name, ttl, count] = words;
   const options = { signal, ttlMs: Number(ttl), endsWithProcess };
   const run = (lease) => work(job, lease);
   const hostPorts = (instances) => instances.map((instance) => instance.hostPort);
@@ -65,6 +66,8 @@ async function runJob([kind, job, name, ttl, count], signal) {
       return client.lead(name, options, run);
     case 'shards':
       return client.shards(name, Number(count), { ...options, balanceAfterMs: 0 }, run);
+    case 'set-meta':
+      return works.get(words.slice(2, 5).join(' ')).lease.setMeta({ step: words[5] });
     case 'serve': {
       const serving = await client.serve({ name, ttlMs: Number(ttl), port: +count }, { signal });
       say('state', job, serving.id);
@@ -122,7 +125,7 @@ function obey(words) {
 }
 
 let isClosed = false;
-say('ready hold bell batches tls shard-of clock discovery witness');
+say('ready hold bell batches tls shard-of clock discovery witness set-meta');
 for await (const line of createInterface({ input: process.stdin })) {
   isClosed ||= line.startsWith('close ');
   obey(line.split(' '));

@@ -28,8 +28,8 @@ class Denied(Error):
 
 
 class Conflict(Error):
-    """The group has another limit or number of shards, or the cluster is at a limit."""
+    """The group has plain members or other terms, or the cluster is at a limit."""
 
 
 class TooOld(Error):
-    """No agent knows the action `hold`."""
+    """The agents must be upgraded before they know the action."""

@@ -10,6 +10,7 @@ from typing import Any, Literal
 
 from . import errors
 from .clock import Clock, Moment
+from .meta import send_meta
 from .session import Answer, Failed, Listener, Session
 
 RETRY_SECONDS = 0.25
@@ -40,6 +41,11 @@ class Lease:
 
     def is_held(self) -> bool:
         return not self.is_revoked and not self.hold.is_over()
+
+    async def set_meta(self, meta: dict[str, str]) -> None:
+        if not self.is_held():
+            raise errors.Lost("the lease has ended")
+        await self.hold.set_meta(meta)
 
 
 Work = Callable[[Lease], Awaitable[None]]
@@ -104,6 +110,15 @@ class Hold:
                 await _wait(self._wake, self._clock.seconds_until(due))
         self._update_work()
         await asyncio.gather(*self._tasks)  # (5)
+
+    async def set_meta(self, meta: dict[str, str]) -> None:
+        call = self._name() | {"action": "set_meta", "ticket": self._ticket, "meta": meta}
+        try:
+            await send_meta(list(self._session.agents), call)
+        except errors.Lost:
+            self._has_ended = True  # as after `ended`
+            self._update_work()
+            raise
 
     async def end(self) -> None:
         call = self._name() | {"end": True, "lapsed": self._has_expired}

@@ -59,7 +59,7 @@ func main() {
 		log.Fatal(err)
 	}
 	d := &driver{client: client, cancels: map[string]context.CancelFunc{}}
-	say("ready hold bell batches tls shard-of clock discovery witness")
+	say("ready hold bell batches tls shard-of clock discovery witness set-meta")
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		d.obey(strings.Fields(lines.Text()))
 	}
@@ -147,6 +147,8 @@ func (d *driver) runJob(ctx context.Context, words []string) error {
 	switch kind, job := words[0], words[1]; kind {
 	case "lock", "try", "lead", "shards":
 		return d.hold(ctx, kind, job, words[2], milliseconds(words[3]), number(words[4]))
+	case "set-meta":
+		return d.workOf(words[1:]).lease.SetMeta(ctx, map[string]string{"step": words[5]})
 	case "serve":
 		serving, err := d.client.Serve(ctx,
 			rollcall.Service{Name: words[2], TTL: milliseconds(words[3]), Port: number(words[4])})

@@ -69,6 +69,11 @@ final class Agent {
     return ask(request, () -> {}, decoder);
   }
 
+  /** Never sends the request twice, so it needs a new connection. */
+  <T> T askOnce(Request request, Function<Reply, T> decoder) throws Failure {
+    return ask(new Connection(), request, Moment.ticks() + request.timeout(), decoder);
+  }
+
   /** It calls onRepeat before it sends a request again that may have taken effect. */
   <T> T ask(Request request, Runnable onRepeat, Function<Reply, T> decoder) throws Failure {
     long deadline = Moment.ticks() + request.timeout();

@@ -40,6 +40,15 @@ final class Agents {
     return agent;
   }
 
+  /** Gives the agent that {@link #pick} would, but the client stays where it is. */
+  Agent peek(Attempts tried) {
+    int next = all.indexOf(current());
+    while (tried.has(all.get(next))) {
+      next = (next + 1) % all.size();
+    }
+    return all.get(next);
+  }
+
   /** Moves on if this is the current agent, and there is another. */
   void leave(Agent failed) {
     move(failed, (all.indexOf(failed) + 1) % all.size());

@@ -13,7 +13,7 @@ interface Answer {
 
   /** Its times are in nanoseconds. */
   record Renewal(String ticket, long valid, long again, List<Grant> grants, String leader,
-      boolean isLeaderPlain, boolean isWatched) implements Answer {}
+      boolean isWatched) implements Answer {}
 
   record Ended(String reason, String message) implements Answer {}
 
@@ -37,7 +37,6 @@ interface Answer {
     return new Renewal(answer.required("ticket").asText(),
         Moment.fromMillis(answer.required("valid_ms").asLong()),
         Moment.fromMillis(Math.max(1, answer.required("again_ms").asLong())), grants,
-        answer.path("leader").asText("another process"), answer.path("leader_plain").asBoolean(),
-        answer.path("watched").asBoolean());
+        answer.path("leader").asText("another process"), answer.path("watched").asBoolean());
   }
 }

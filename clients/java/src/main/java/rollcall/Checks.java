@@ -13,19 +13,31 @@ final class Checks {
   /** Leaves room in 64 KiB for what stands beside the calls. */
   static final int REQUEST_BYTES_MAX = 60_000;
 
-  private static final Pattern NAME = Pattern.compile("[\\w-][\\w.:/-]{0,127}");
+  private static final int GROUP_NAME_BYTES_MAX = 256;
+  private static final Pattern SERVICE_NAME = Pattern.compile("[\\w-][\\w.-]{0,127}");
+  /** Java would encode it as '?', so that two texts became one. */
+  private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+  private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}\\p{Cs}]");
 
   private Checks() {}
 
   static InvalidException refusal(String field, Object found, String allowed) {
-    return new InvalidException(
-        "%s: found \"%.200s\"; allowed: %s".formatted(field, found, allowed));
+    String shown = NOT_TEXT.matcher("%.200s".formatted(found))
+        .replaceAll(match -> "\\\\u%04x".formatted((int) match.group().charAt(0)));
+    return new InvalidException("%s: found \"%s\"; allowed: %s".formatted(field, shown, allowed));
   }
 
-  static String name(String name) {
-    if (!NAME.matcher(name).matches()) {
-      throw refusal("name", name,
-          "1 to 128 letters, digits, '.', '_' or '-', and for a group also ':' or '/'");
+  static String groupName(String name) {
+    if (name.isEmpty() || Json.bytesOf(name) > GROUP_NAME_BYTES_MAX
+        || NOT_TEXT.matcher(name).find()) {
+      throw refusal("name", name, "1 to 256 bytes of UTF-8 without control characters");
+    }
+    return name;
+  }
+
+  static String serviceName(String name) {
+    if (!SERVICE_NAME.matcher(name).matches()) {
+      throw refusal("name", name, "1 to 128 letters, digits, '.', '_' or '-'");
     }
     return name;
   }
@@ -50,6 +62,9 @@ final class Checks {
     int bytes = Json.bytesOf(text);
     if (bytes > REQUEST_BYTES_MAX) {
       throw new InvalidException(what + ": " + bytes + " bytes do not fit into a request");
+    }
+    if (LONE_SURROGATE.matcher(text).find()) {
+      throw new InvalidException(what + ": found a lone surrogate; allowed: well-formed Unicode");
     }
     return text;
   }

@@ -124,7 +124,7 @@ public final class Client implements AutoCloseable {
    * @throws UnavailableException if no agent answers for about five seconds
    */
   public List<Instance> lookup(String name) throws InterruptedException {
-    return lookups.lookUp(Checks.name(name));
+    return lookups.lookUp(Checks.serviceName(name));
   }
 
   /** Follows the service's instances that are not critical. */
@@ -194,6 +194,7 @@ public final class Client implements AutoCloseable {
   }
 
   private static ObjectNode watchOf(String type, String name) {
-    return Json.object().put("type", type).put("name", Checks.name(name));
+    String checked = type.equals("service") ? Checks.serviceName(name) : Checks.groupName(name);
+    return Json.object().put("type", type).put("name", checked);
   }
 }

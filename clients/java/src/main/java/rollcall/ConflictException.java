@@ -4,8 +4,8 @@
 package rollcall;
 
 /**
- * The group has another limit or number of shards, a service's id is taken, or the cluster is at
- * one of its limits.
+ * The group has plain members, another limit or another number of shards, a service's id is taken,
+ * or the cluster is at one of its limits.
  */
 public final class ConflictException extends RollcallException {
   private static final long serialVersionUID = 1;

@@ -39,7 +39,7 @@ final class Failure extends Exception {
   static Failure of(String agent, int status, JsonNode error) {
     String code = error.path("code").asText();
     if (code.equals("unknown-path")) {
-      return tooOld(agent);
+      return tooOld(agent, "0.4.0");
     }
     String message = "the agent at " + agent + " says: " + error.path("message").asText();
     Kind kind = status == 409 ? Kind.CONFLICT : Kind.INVALID;
@@ -51,6 +51,8 @@ final class Failure extends Exception {
     } else if (status == 401 || status == 403) {
       kind = Kind.DENIED;
       message += " (the API token comes from ClientOptions.token or ROLLCALL_TOKEN)";
+    } else if (status == 409 && error.path("message").asText().startsWith("needs-upgrade:")) {
+      kind = Kind.TOO_OLD;
     }
     Failure failure = new Failure(agent, kind, message);
     failure.code = code;
@@ -62,9 +64,9 @@ final class Failure extends Exception {
     return code.equals("other-cluster") || code.equals(RELATED_CLUSTER);
   }
 
-  static Failure tooOld(String agent) {
+  static Failure tooOld(String agent, String version) {
     return new Failure(agent, Kind.TOO_OLD,
-        "the agent at " + agent + " is too old; upgrade it to 0.4.0 or later");
+        "the agent at " + agent + " is too old; upgrade it to " + version + " or later");
   }
 
   boolean lacksMajority() {

@@ -23,8 +23,8 @@ final class Feed {
   private static final long PAUSE = Moment.SECOND;
   /** Lets watches of services get their state even if every agent is stale. */
   private static final long STALE_STAY = 2 * Moment.SECOND;
-  /** Keeps a request below 64 KiB. */
-  private static final int CHANGES_MAX = 150;
+  /** Keeps a request below 64 KiB, even if JSON doubles the size of each name. */
+  private static final int CHANGES_MAX = 100;
   /** Ends a stream through no fault of its agent. */
   private static final String REOPEN = "the stream is no longer needed here";
 

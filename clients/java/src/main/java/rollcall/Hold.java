@@ -138,6 +138,15 @@ final class Hold {
     change(now -> state.hasNews = true);
   }
 
+  /** Takes the news that the cluster has ended the hold, from a call that is not its own. */
+  void onGone(String message) {
+    change(now -> {
+      if (state.loss == null) {
+        state.lose("has ended: " + message);
+      }
+    });
+  }
+
   /** The session sends no more calls. */
   synchronized void onClosed() {
     change(now -> state.lose("is no longer renewed, because the client is closed"));
@@ -166,9 +175,6 @@ final class Hold {
       if (warning != null) {
         session.log.warnRarely("no agent grants or renews leases; still trying",
             state.terms.group() + ": ", warning);
-      } else if (answer instanceof Answer.Renewal renewal && renewal.isLeaderPlain()) {
-        session.log.warnRarely("the leader is a plain group member, which never ends its turn",
-            renewal.leader() + " in " + state.terms.group());
       }
     });
   }

@@ -43,6 +43,8 @@ final class HoldState {
   /** All work has returned, and no more will start. */
   volatile boolean isEnding;
   boolean isWatched;
+  /** That of the latest answer, or null. */
+  volatile String ticket;
   /** An end has failed, but may have taken effect. */
   boolean mayHaveEnded;
 
@@ -53,7 +55,6 @@ final class HoldState {
   /** The last token that was started or declined, by shard. */
   private final Map<Integer, Long> taken = new HashMap<>();
   private final List<Grant> released = new ArrayList<>();
-  private String ticket;
   private long due;
   private long notBefore;
   private long endingSince;

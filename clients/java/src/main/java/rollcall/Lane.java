@@ -152,7 +152,8 @@ final class Lane {
         return answers;
       });
     } catch (Failure failure) {
-      Failure cause = failure.code.equals("invalid-value") ? Failure.tooOld(agent.name) : failure;
+      Failure cause =
+          failure.code.equals("invalid-value") ? Failure.tooOld(agent.name, "0.4.0") : failure;
       return Collections.nCopies(batch.size(), new Answer.Failed(cause));
     }
   }

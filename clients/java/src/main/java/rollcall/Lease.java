@@ -4,6 +4,7 @@
 package rollcall;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -56,6 +57,19 @@ public class Lease {
     if (reason != null) {
       throw new LostException(reason);
     }
+  }
+
+  /**
+   * Replaces the meta that others see, and waits until that is committed. For a shard, that is the
+   * meta of its worker. A later turn begins with {@link LeaseOptions#meta} again.
+   *
+   * @throws LostException if the lease is over
+   * @throws TooOldException unless all agents have 0.5.0
+   * @throws UnavailableException if no agent has confirmed the change, which may still take effect
+   * @throws InterruptedException after which the change may still take effect too
+   */
+  public void setMeta(Map<String, String> meta) throws InterruptedException {
+    new MetaChange(this, meta).commit();
   }
 
   /**

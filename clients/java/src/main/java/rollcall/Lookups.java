@@ -20,7 +20,7 @@ final class Lookups {
     Failure staleness;
 
     Search(String name) {
-      path = "/v1/services/" + name.replace("/", "%2F");
+      path = "/v1/services/" + name;
     }
 
     List<Instance> attempt(Attempts tried) throws Failure {

@@ -13,14 +13,14 @@ import java.util.function.BiFunction;
 
 /** The holds of a client, and the agents, threads, lanes, feed and witness that they share. */
 final class Session {
-  /** One attempt of a lookup or a registration. */
+  /** One attempt of a lookup, a registration or a change of the meta. */
   interface Attempt<T> {
     T make(Attempts tried) throws Failure;
   }
 
   /** How long closing waits for locks that are open, and releases that are not confirmed. */
   private static final long CLOSE_TIMEOUT = 5 * Moment.SECOND;
-  /** How long a lookup or a registration waits for an agent to come back. */
+  /** How long {@link #retry} waits for an agent to come back. */
   private static final long RESTART_TIMEOUT = 5 * Moment.SECOND;
 
   final Threads threads = new Threads();
@@ -83,9 +83,14 @@ final class Session {
 
   /** Makes attempts until one succeeds, all agents refuse, or all have failed for a few seconds. */
   <T> T retry(int agentCount, Attempt<T> attempt) throws InterruptedException {
+    return retry(agentCount, this::checkOpen, attempt);
+  }
+
+  /** The check runs before each attempt, and throws to give up. */
+  <T> T retry(int agentCount, Runnable check, Attempt<T> attempt) throws InterruptedException {
     Attempts tried = new Attempts(agentCount);
     for (long began = Moment.ticks(); ; ) {
-      checkOpen();
+      check.run();
       try {
         return attempt.make(tried);
       } catch (Failure failure) {

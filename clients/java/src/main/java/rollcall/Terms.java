@@ -22,7 +22,7 @@ record Terms(String group, long ttl, boolean hasShards, JsonNode member, long gi
       member.put("shards", shards);
     }
     Checks.body("address and meta", member);
-    return new Terms(Checks.name(group), options.ttl.toNanos(), shards > 0, member, giveUpAt,
+    return new Terms(Checks.groupName(group), options.ttl.toNanos(), shards > 0, member, giveUpAt,
         options.endsWithProcess, new AtomicBoolean());
   }
 }

@@ -3,7 +3,7 @@
 
 package rollcall;
 
-/** The agents must be upgraded to 0.4.0 or later. */
+/** The agents must be upgraded. The message names the version. */
 public final class TooOldException extends RollcallException {
   private static final long serialVersionUID = 1;
 

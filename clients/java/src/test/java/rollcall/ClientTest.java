@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -308,6 +309,55 @@ final class ClientTest {
     watch.close();
     assertThrows(ClosedException.class, watch::next);
     lock.close();
+  }
+
+  private Member firstLeader(String group) throws InterruptedException {
+    try (var watch = client.watchLeader(group)) {
+      return watch.next().orElseThrow();
+    }
+  }
+
+  @Test
+  void setMetaReplacesTheMetaUntilTheLeaseIsLost() throws Exception {
+    HeldLock lock = client.lock("meta", new LeaseOptions().meta(Map.of("zone", "eu-1")));
+    lock.setMeta(Map.of("step", "<é🔒>"));
+    for (String value : List.of("\ud83d", "x".repeat(1025), "x".repeat(1 << 16))) {
+      assertThrows(InvalidException.class, () -> lock.setMeta(Map.of("step", value)));
+    }
+    assertEquals("<é🔒>", firstLeader("meta").meta().get("step"));
+    assertFalse(firstLeader("meta").meta().containsKey("zone"));
+    lock.setMeta(Map.of());
+    assertFalse(firstLeader("meta").meta().containsKey("step"));
+    oversleep();
+    assertThrows(LostException.class, () -> lock.setMeta(Map.of()));
+    assertThrows(LostException.class, lock::close);
+  }
+
+  @Test
+  void anyTextNamesALock() throws Exception {
+    for (String name : List.of("..", "a b", "100%s {0}", "a?", "🔒".repeat(64))) {
+      HeldLock lock = client.tryLock(name, Duration.ZERO);
+      String holder = firstLeader(name).id();
+      assertEquals(name + " is held by " + holder,
+          assertThrows(HeldException.class, () -> client.tryLock(name, Duration.ZERO))
+              .getMessage());
+      lock.close();
+    }
+    for (String name : List.of("", "a\n", "a\177", "a\237", "a\ud83d", "a\udd12", "auto", "cluster",
+        "🔒".repeat(64) + "x")) {
+      assertThrows(InvalidException.class, () -> client.tryLock(name, Duration.ZERO));
+    }
+    assertTrue(assertThrows(InvalidException.class, () -> client.watchLeader("a\n\ud83d"))
+        .getMessage().contains("a\\u000a\\ud83d"));
+  }
+
+  @Test
+  void manyWatchesWithLongNamesFitIntoTheirRequests() throws Exception {
+    var watches = IntStream.range(100, 400)
+        .mapToObj(i -> client.watchLeader(i + "\"".repeat(253))).toList();
+    for (var watch : watches) {
+      assertTrue(watch.next().isEmpty());
+    }
   }
 
   @Test

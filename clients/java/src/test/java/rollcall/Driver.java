@@ -39,7 +39,7 @@ final class Driver {
 
   public static void main(String[] arguments) throws IOException {
     Driver driver = new Driver();
-    System.out.println("ready hold bell batches tls shard-of clock discovery witness");
+    System.out.println("ready hold bell batches tls shard-of clock discovery witness set-meta");
     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines()
         .forEach(line -> driver.obey(List.of(line.split(" "))));
     if (!driver.isClosed) {
@@ -123,6 +123,8 @@ final class Driver {
         client.close();
         threads.values().forEach(Thread::interrupt);
       }
+      case "set-meta" -> works.get(String.join(" ", rest.subList(0, 3))).lease()
+          .setMeta(Map.of("step", rest.get(3)));
       case "lookup" -> report(job, hostPorts(client.lookup(rest.get(0))));
       case "watch-service" -> follow(job, client.watchService(rest.get(0)), Driver::hostPorts);
       case "watch-leader" ->
