@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <format>
 
 #include <unistd.h>
 
@@ -31,6 +32,14 @@ std::string_view code_of(Paint paint) {
       return "\x1B[1m";
   }
   return "";
+}
+
+/// The columns that a terminal gives the text: two for a wide letter, none for a combining mark.
+/// The standard library knows them, but only shows them in the padding that it adds.
+std::size_t cell_width(std::string_view text) {
+  if (width(text) == text.size()) return text.size();
+  const std::size_t field = 2 * text.size();
+  return field - (std::formatted_size("{:{}}", text, field) - text.size());
 }
 
 std::string variable(const char* name) {
@@ -70,7 +79,7 @@ std::string Table::text(Colours colours) const {
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     widths.push_back(width(columns_[i].title));
     titles.emplace_back(columns_[i].title, Paint::bold);
-    for (const auto& row : rows_) widths[i] = std::max(widths[i], width(row[i].text));
+    for (const auto& row : rows_) widths[i] = std::max(widths[i], cell_width(row[i].text));
   }
 
   std::string all;
@@ -78,7 +87,7 @@ std::string Table::text(Colours colours) const {
     std::string line;
     std::size_t gap = 0;  // spaces due before the next cell that shows something
     for (std::size_t i = 0; i < row.size(); ++i) {
-      const std::size_t padding = widths[i] - width(row[i].text);
+      const std::size_t padding = widths[i] - cell_width(row[i].text);
       const bool right = columns_[i].align == Align::right;
       if (row[i].text.empty()) {
         gap += padding + column_gap;

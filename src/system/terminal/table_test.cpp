@@ -20,6 +20,14 @@ TEST(CliTable, AlignsColumnsAndPadsNothingAtTheEnd) {
             "                      y=2\n");
 }
 
+TEST(CliTable, AlignsWideLettersAndCombiningMarks) {
+  Table table({{"GROUP"}, {"VIEW"}});
+  table.add({"東京", "1"});
+  table.add({"zoe\u0308", "2"});
+
+  EXPECT_EQ(table.text(Colours::off), "GROUP  VIEW\n東京   1\nzoe\u0308    2\n");
+}
+
 TEST(CliTable, PaintsWithoutMovingColumns) {
   Table table({{"STATE"}, {"NAME"}});
   table.add({Cell("alive", paint_of_state("alive")), "n1"});
