@@ -11,11 +11,12 @@ export type Filters = Record<'search' | 'prefix' | 'agent', string>;
 
 /** A request can make the agent scan all groups, so none is sent for each key. */
 const typingPauseMs = 200;
-const nameLengthMax = 128;
+const nameLengthMax = 256;
 
 export function filtersOf(query: URLSearchParams): Filters {
   const value = (key: keyof Filters) => query.get(key)?.trim() ?? '';
-  return { search: value('search'), prefix: value('prefix'), agent: value('agent') };
+  // A name can begin with a space, and a prefix can end in one.
+  return { search: value('search'), prefix: query.get('prefix') ?? '', agent: value('agent') };
 }
 
 /** The fields write to the URL, and the list follows the URL. */

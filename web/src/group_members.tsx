@@ -4,10 +4,13 @@ import type { ComponentChildren } from 'preact';
 import type { Group, GroupLine, GroupMember } from './api';
 import { clockTime, dayOf, since } from './format';
 import { Doubt } from './freshness';
+import { GroupCommand } from './group_name';
 import { More, usePaging } from './paging';
 import { Table, useAnswer, Waiting } from './parts';
 import { linkToAgent } from './route';
 
+/** A browser resolves these names as steps in a path, even if they are percent-encoded. */
+export const hasNoPath = (name: string): boolean => name === '.' || name === '..';
 export const pathOfGroup = (name: string): string => `/v1/groups/${encodeURIComponent(name)}`;
 
 /** The holders of a group, and then its waiters in order. */
@@ -47,7 +50,7 @@ export function GroupMembers({ line }: { line: GroupLine }) {
         noun="member"
         advice={
           <>
-            <code>rollcall group members {name}</code> lists all.
+            <GroupCommand verb="members" group={name} /> lists all.
           </>
         }
       />

@@ -3,7 +3,8 @@
 import { useState } from 'preact/hooks';
 import type { GroupLine, Problem, State } from './api';
 import { count, plural, since } from './format';
-import { GroupMembers } from './group_members';
+import { GroupMembers, hasNoPath } from './group_members';
+import { GroupCommand, GroupName } from './group_name';
 import { Mark } from './mark';
 import { Workers } from './shards';
 
@@ -57,7 +58,9 @@ function Row({ line, agent, startOpen }: { line: GroupLine; agent: string; start
     >
       <summary>
         <span>
-          <b class="name">{line.group}</b>
+          <b class="name">
+            <GroupName name={line.group} />
+          </b>
           <span class="soft line">{kindOf(line)}</span>
           {problem && (
             <span class={`line problem ${problem.state ?? ''}`}>
@@ -80,9 +83,21 @@ function Row({ line, agent, startOpen }: { line: GroupLine; agent: string; start
         </span>
         {agent && <OfAgent line={line} agent={agent} />}
       </summary>
-      {isOpen && (line.shards ? <Workers line={line} /> : <GroupMembers line={line} />)}
+      {isOpen && <Details line={line} />}
     </details>
   );
+}
+
+function Details({ line }: { line: GroupLine }) {
+  if (hasNoPath(line.group)) {
+    return (
+      <p class="empty">
+        A browser cannot request a group with this name.{' '}
+        <GroupCommand verb={line.shards ? 'shards' : 'members'} group={line.group} /> shows it.
+      </p>
+    );
+  }
+  return line.shards ? <Workers line={line} /> : <GroupMembers line={line} />;
 }
 
 /** The members of a plain group take no turns, so those behind the leader do not wait. */

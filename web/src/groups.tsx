@@ -4,6 +4,7 @@ import type { GroupList } from './api';
 import { plural } from './format';
 import { Doubt, doubtAbout } from './freshness';
 import { FilterFields, filtersOf, type Filters } from './group_filters';
+import { GroupName } from './group_name';
 import { faultsFirst, GroupRows, isEmpty } from './group_row';
 import { Limits } from './limits';
 import { Losses } from './losses';
@@ -51,7 +52,11 @@ function OneGroup({ name }: { name: string }) {
       {lines && <GroupRows lines={lines} agent="" startOpen />}
       {lines?.length === 0 && !doubt && (
         <p class="empty">
-          There is no group <b class="name">{name}</b> that you may read.
+          There is no group{' '}
+          <b class="name">
+            <GroupName name={name} />
+          </b>{' '}
+          that you may read.
         </p>
       )}
     </>

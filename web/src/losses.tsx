@@ -3,6 +3,7 @@
 import type { Loss, Status } from './api';
 import { count, duration } from './format';
 import { Since } from './group_members';
+import { GroupName } from './group_name';
 import { originOf } from './group_row';
 import { Mark } from './mark';
 import { linkToGroup } from './route';
@@ -55,7 +56,7 @@ function LossLine({ loss }: { loss: Loss }) {
       <Mark state={isPlanned(loss.reason) ? 'left' : 'suspect'} />
       <span>
         <a class="name" href={linkToGroup(loss.group)}>
-          {loss.group}
+          <GroupName name={loss.group} />
         </a>
         <span class="line">
           {reasonText(loss.reason)}, <Since time={loss.time} /> ago

@@ -5,6 +5,7 @@ import type { Group, GroupLine, GroupMember, Shard, ShardMap, ShardWorker, State
 import { compareNames, count, duration, plural } from './format';
 import { Doubt } from './freshness';
 import { AgentLink, pathOfGroup, Since } from './group_members';
+import { GroupCommand } from './group_name';
 import { Mark } from './mark';
 import { More, usePaging } from './paging';
 import { Table, useAnswer, Waiting } from './parts';
@@ -54,10 +55,7 @@ export function Workers({ line }: { line: GroupLine }) {
       {stuck && (
         <p>
           <Mark state="suspect" /> A stuck worker is condemned when its hand-over time is up.
-          Restart it, or condemn it now:{' '}
-          <code>
-            rollcall group remove {group} {stuck.id}
-          </code>
+          Restart it, or condemn it now: <GroupCommand verb="remove" group={group} id={stuck.id} />
         </p>
       )}
       {workers.some((worker) => worker.state === 'condemned') && (
@@ -86,7 +84,7 @@ export function Workers({ line }: { line: GroupLine }) {
         noun="worker"
         advice={
           <>
-            <code>rollcall group shards {group}</code> lists all.
+            <GroupCommand verb="shards" group={group} /> lists all.
           </>
         }
       />

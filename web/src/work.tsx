@@ -1,8 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+import type { ComponentChildren } from 'preact';
 import type { Agreement, GroupLine, GroupList, State } from './api';
 import { age, plural, since } from './format';
 import { Doubt, doubtAbout } from './freshness';
+import { GroupName } from './group_name';
 import { faultsFirst, problems } from './group_row';
 import { stateOfLimit, usageText } from './limits';
 import { isPlanned, reasonText } from './losses';
@@ -46,7 +48,7 @@ export function Work({ agreement }: { agreement: Agreement }) {
           <Row
             key={line.group}
             state={faultOf(line)!}
-            name={line.group}
+            name={<GroupName name={line.group} />}
             href={linkToGroup(line.group)}
             why={problems[line.problem!].text}
           />
@@ -64,7 +66,7 @@ export function Work({ agreement }: { agreement: Agreement }) {
           <Row
             key={`loss ${at}`}
             state="suspect"
-            name={loss.group}
+            name={<GroupName name={loss.group} />}
             href={linkToGroup(loss.group)}
             why={`lease lost${loss.agent ? ` on ${loss.agent}` : ''}: ${reasonText(loss.reason)}`}
             when={`${since(loss.time)} ago`}
@@ -80,7 +82,13 @@ export function Work({ agreement }: { agreement: Agreement }) {
   );
 }
 
-function Row(props: { state: State; name: string; why: string; href: string; when?: string }) {
+function Row(props: {
+  state: State;
+  name: ComponentChildren;
+  why: string;
+  href: string;
+  when?: string;
+}) {
   return (
     <li>
       <a class="row" href={props.href}>
