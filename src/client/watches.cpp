@@ -14,8 +14,10 @@ namespace {
 constexpr Duration watch_backoff_min = std::chrono::milliseconds(10);
 constexpr Duration watch_backoff_max = std::chrono::milliseconds(500);
 constexpr Duration refusal_backoff = std::chrono::seconds(2);
-/// Of additions and of removals; with the longest names, they still fit into one request.
+/// Of additions and of removals in one request.
 constexpr std::size_t watch_changes_max = 150;
+/// Of the names that a request adds. JSON can double them, and they still fit with all the rest.
+constexpr std::size_t watch_names_bytes_max = std::size_t{12} << 10U;
 
 std::string own_target(const api::Watch& watch) {
   Parameters query;
@@ -215,8 +217,11 @@ void Watches::on_stream_failure(const std::optional<Refusal>& refusal) {
 void Watches::send_changes() {
   Request<api::WatchChanges> request{.path = {stream_id_}};
   api::WatchChanges& changes = request.body;
-  while (!to_add_.empty() && changes.add.size() < watch_changes_max) {
+  std::size_t bytes = 0;
+  while (!to_add_.empty() && changes.add.size() < watch_changes_max &&
+         bytes < watch_names_bytes_max) {
     changes.add.push_back(runs_.at(to_add_.extract(to_add_.begin()).value()).watch);
+    bytes += changes.add.back().name.size();
   }
   for (; !to_remove_.empty() && changes.remove.size() < watch_changes_max; to_remove_.pop_back()) {
     changes.remove.push_back(to_remove_.back());
