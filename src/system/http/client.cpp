@@ -110,9 +110,11 @@ std::string percent_encoded(std::string_view text) {
   constexpr std::string_view plain =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
   constexpr std::string_view digits = "0123456789ABCDEF";
+  // A proxy would resolve these segments as steps in the path.
+  const bool is_dot_segment = text == "." || text == "..";
   std::string encoded;
   for (const char symbol : text) {
-    if (plain.find(symbol) != std::string_view::npos) {
+    if (plain.contains(symbol) && !is_dot_segment) {
       encoded += symbol;
       continue;
     }

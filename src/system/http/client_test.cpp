@@ -250,6 +250,8 @@ TEST(HttpClient, ReadsServersAsPeopleWriteThem) {
 TEST(HttpClient, EscapesWhatAPathCannotHold) {
   EXPECT_EQ(percent_encoded("a-b_c.d~e"), "a-b_c.d~e");
   EXPECT_EQ(percent_encoded("a b/c=\xC3\xA9"), "a%20b%2Fc%3D%C3%A9");
+  EXPECT_EQ(percent_encoded(".."), "%2E%2E");
+  EXPECT_EQ(percent_encoded("a..b"), "a..b");
 }
 
 }  // namespace
