@@ -4,27 +4,17 @@
 import contextlib
 import http.client
 import signal
-import socket
-import struct
 import unittest
 
+from dns_query import A, AAAA, NO_ERROR, NXDOMAIN, SERVFAIL, ask_dns
 from rig import PATIENCE, PROGRAM, Machine, Program, Rig, eventually, new_host
 
 import rollcall
 
-NO_ERROR, SERVFAIL, NXDOMAIN = 0, 2, 3
-A, AAAA = 1, 28
-
 
 def dns(host: str, name: str, kind: int = A) -> tuple[int, int]:
     """The answer's code, and its number of records."""
-    labels = b"".join(bytes([len(one)]) + one.encode() for one in f"{name}.rollcall.".split("."))
-    with socket.socket(type=socket.SOCK_DGRAM) as server:
-        server.settimeout(PATIENCE)
-        server.sendto(struct.pack("!6H", 1, 0, 1, 0, 0, 0) + labels + struct.pack("!2H", kind, 1),
-                      (host, 19453))
-        _, flags, _, count = struct.unpack_from("!4H", server.recv(512))
-    return flags & 15, count
+    return ask_dns(host, name, kind)[:2]
 
 
 def status_of(address: str, path: str) -> int:

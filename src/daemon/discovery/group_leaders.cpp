@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/letters.hpp"
+#include "base/text.hpp"
 #include "embedded/runtime/embedding/cut_off.hpp"
 #include "embedded/runtime/embedding/group_reader.hpp"
 
@@ -24,6 +25,11 @@ std::expected<Value, Error> read_now(Groups& groups, Read read) {
   return result.get();
 }
 
+void add_if_capitalised(std::set<std::pair<std::string, std::string>>& names,
+                        const std::string& name) {
+  if (std::string lower = lower_case(name); lower != name) names.emplace(std::move(lower), name);
+}
+
 }  // namespace
 
 void GroupLeaders::on_change(const std::shared_ptr<const ViewChange>& change) {
@@ -32,7 +38,7 @@ void GroupLeaders::on_change(const std::shared_ptr<const ViewChange>& change) {
   if (change) {
     const std::string& group = change->view.group;
     addresses_.erase(group);
-    if (has_names_ || is_listing_) names_.emplace(lower_case(group), group);
+    if (has_names_ || is_listing_) add_if_capitalised(names_, group);
     // Also groups that ended long ago: the next query reads the list again.
     if (names_.size() > names_max_) has_names_ = false;
   } else {
@@ -42,32 +48,51 @@ void GroupLeaders::on_change(const std::shared_ptr<const ViewChange>& change) {
 }
 
 std::expected<std::string, ErrorCode> GroupLeaders::address(const std::string& group) {
+  if (!is_valid_group_name(group)) return std::unexpected(ErrorCode::unknown_member);
   // A subscriber makes the agent take each write at once, so only an agent that is asked has one.
   std::call_once(subscribed_, [this] {
     news_ = groups_.on_change([this](const auto& change) { on_change(change); });
   });
-  auto found = address_of(group);
-  // A stale copy calls no group unknown, but may have this one in another case.
-  if (!found && (found.error() == ErrorCode::unknown_member || runtime::is_stale(groups_))) {
-    const auto name = real_name(group);
-    if (!name) return std::unexpected(name.error());
-    if (!name->empty() && *name != group) found = address_of(*name);
+  const auto names = spellings(group);
+  if (!names) return std::unexpected(names.error());
+  if (names->size() > spellings_max) return std::unexpected(ErrorCode::not_allowed);
+  std::map<std::string, std::string> addresses;
+  ErrorCode absence = ErrorCode::unknown_member;
+  for (const std::string& name : *names) {
+    if (auto found = address_of(name)) {
+      addresses.emplace(name, *std::move(found));
+    } else if (found.error() != ErrorCode::unknown_member) {
+      // A stale copy calls no group unknown, but may have this one in another case.
+      if (!runtime::is_stale(groups_)) return found;
+      absence = found.error();
+    }
   }
-  if (found && found->empty() && runtime::is_stale(groups_)) {
+  if (addresses.empty()) return std::unexpected(absence);
+  const auto meant = addresses.size() == 1 ? addresses.begin() : addresses.find(group);
+  const auto is_rival = [&](const auto& one) { return one.first != group && !one.second.empty(); };
+  if (meant == addresses.end() ||
+      (addresses.size() > 1 && std::ranges::any_of(addresses, is_rival))) {
+    return std::unexpected(ErrorCode::not_allowed);
+  }
+  if (meant->second.empty() && runtime::is_stale(groups_)) {
     return std::unexpected(ErrorCode::no_quorum);
   }
-  return found;
+  return meant->second;
 }
 
-std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string& group) {
+std::expected<GroupLeaders::Names, ErrorCode> GroupLeaders::spellings(const std::string& group) {
   const std::string lower = lower_case(group);
   const auto known = [&] {
-    const auto found = names_.find(lower);
-    return found == names_.end() ? std::string() : found->second;
+    Names found{lower};
+    for (auto at = names_.lower_bound({lower, ""});
+         at != names_.end() && at->first == lower && found.size() <= spellings_max; ++at) {
+      found.insert(at->second);
+    }
+    return found;
   };
   // The agreement waits for mutex_, so the long work is done without it.
   const std::scoped_lock one_at_a_time(listing_mutex_);
-  std::map<std::string, std::string> names;
+  decltype(names_) names;
   {
     const std::scoped_lock lock(mutex_);
     if (has_names_) return known();
@@ -78,7 +103,7 @@ std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string&
       groups_, [](const auto& reader, const auto& done) { reader.summaries(done); });
   names.clear();
   if (groups) {
-    for (const auto& one : *groups) names.emplace(lower_case(one.name), one.name);
+    for (const auto& one : *groups) add_if_capitalised(names, one.name);
   }
   const std::scoped_lock lock(mutex_);
   has_names_ = std::exchange(is_listing_, false) && groups;
