@@ -120,6 +120,7 @@ class Candidate {
   /// Called when the result of leadership() changes: leadership was gained, lost, or has a new
   /// token.
   using OnChange = std::function<void()>;
+  using Meta = std::map<std::string, std::string, std::less<>>;
 
   /// `groups` must outlive the candidate. Errors: invalid_option, with the field; overloaded, if no
   /// thread can start.
@@ -133,6 +134,13 @@ class Candidate {
 
   /// Leaves the group for good, and does not wait. Stop the work first.
   void resign();
+
+  /// Replaces what others see as this leader's meta, and waits until that is committed. It never
+  /// creates an entry or changes that of a successor. Later joins have the new meta too.
+  ///
+  /// Errors: unknown_member, if the lease is lost; invalid_option; not_allowed, until all agents
+  ///         have release 0.5; timeout, if the change may still take effect; no_quorum.
+  [[nodiscard]] std::expected<void, Error> set_meta(const Meta& meta) const;
 
   /// Runs a program from PATH, and waits until it and all its descendants have ended. Returns its
   /// exit code, or 128 plus the fatal signal. It gets ROLLCALL_GROUP, ROLLCALL_ID and the token as

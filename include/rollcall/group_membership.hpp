@@ -6,6 +6,7 @@
 #ifdef ROLLCALL_HAS_CXX23
 
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>
@@ -40,6 +41,10 @@ class GroupMembership {
   [[nodiscard]] const std::string& id() const { return candidate_.id(); }
   /// False while others may see the group without this process. Does not wait.
   [[nodiscard]] bool is_held() const { return candidate_.leadership().has_value(); }
+  /// See Candidate::set_meta().
+  [[nodiscard]] std::expected<void, Error> set_meta(const Candidate::Meta& meta) const {
+    return candidate_.set_meta(meta);
+  }
   /// Leaves the group for good, and does not wait.
   void leave() { candidate_.resign(); }
 

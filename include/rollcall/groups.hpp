@@ -38,7 +38,7 @@ struct GroupMemberSpec {
   std::map<std::string, std::string, std::less<>> meta = {};
   GroupCheck check = {};
   /// Also removes it when the member that it joins through is declared failed. It may still be
-  /// working then, so use this only if storage checks fencing tokens. Adds one key to `meta`.
+  /// working then, so use this only if storage checks fencing tokens.
   bool ends_with_member = false;
 
   // The group's terms. All of its members must give the same `limit` and `shards`. Reads do not
@@ -71,7 +71,7 @@ struct GroupMember {
   /// The member of the cluster that checks it; empty if no check is needed.
   std::string responsible = {};
 
-  // These are empty if they are not known, as when the meta had no room for them.
+  // These are empty if they are not known, as for some members that joined before release 0.5.
   /// The member of the cluster that it joined through. Only a member with a lease has one.
   std::string agent = {};
   /// The name of the API token that it joined with.
@@ -93,7 +93,7 @@ struct View {
   std::uint64_t number = 0;
   /// The first of `members`; empty if no members are left.
   std::string leader = {};
-  /// In the order of joining; in `cluster`, a leader that was chosen has swapped places.
+  /// In the order of joining, but a leader that was chosen has swapped places with the first.
   std::vector<std::string> members = {};
   /// "joined", "rejoined", "updated", "left", "expired", "check-failed", "failed", "removed", or
   /// "renumbered": an operator recovered or restored the cluster; no member joined or left.
@@ -121,7 +121,7 @@ struct ViewChange {
 
   /// Its members are omitted if there are more than members_told_max (except for `cluster`), and in
   /// the oldest entries if changes() returns very many. They then follow from the previous view:
-  /// remove `left`, and append `joined`.
+  /// remove `left`, append `joined`, and swap the leader with the first.
   View view = {};
   struct Departure {
     std::string id = {};
@@ -259,6 +259,9 @@ struct AgreementStatus {
   std::vector<std::string> cannot_apply = {};
   /// The running members that are refused, because their release is older than the previous one.
   std::vector<std::string> outdated_absent = {};
+  /// Of the commands that members write: 7, or 6 until all members have release 0.5. It is 0 until
+  /// this member has caught up.
+  std::uint32_t registry_version = 0;
 };
 
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.
@@ -284,7 +287,8 @@ class Groups {
 
   // --- writes: an answer means committed -------------------------------------------------------
   /// Adds the client to the group (`auto`: to the smallest group), starts or renews its lease, or
-  /// updates its details.
+  /// updates its details. Of a candidate's entry, it changes only the address and the meta.
+  /// Errors: not_allowed, if members that take turns and plain members would share the group.
   virtual void join(const std::string& group, const GroupMemberSpec& member, Timeout timeout,
                     Callback<GroupOutcome> done) = 0;
   /// Takes out whichever member has the id. The holder of an election, a lock, a semaphore or

@@ -44,7 +44,7 @@ class Lock {
   [[nodiscard]] std::uint64_t token() const { return token_; }
   /// Ask this before each piece of work. It counts as progress, and does not wait.
   [[nodiscard]] bool is_held() const { return candidate_.leadership().has_value(); }
-  /// For its id, the time left, and to run a program under the lock.
+  /// For its id, its meta, the time left, and to run a program under the lock.
   [[nodiscard]] const Candidate& candidate() const { return candidate_; }
 
   /// Hands the lock to the next in line, and waits as ~Candidate() does. The destructor also

@@ -216,6 +216,10 @@ rollcall_error* rollcall_candidate_status(const rollcall_candidate* candidate,
 /// This short random time keeps an overloaded lock from going to waiters that have just given up.
 int64_t rollcall_candidate_overtime(const rollcall_candidate* candidate, int64_t timeout_ms);
 
+/// Replaces the meta that others see, and waits until that is committed. `details` is such as
+/// {"meta": {"offset": "7"}}. It fails with ROLLCALL_UNKNOWN_MEMBER if the lease is lost.
+rollcall_error* rollcall_candidate_set_meta(rollcall_candidate* candidate, const char* details);
+
 /// Begins to leave the group, and does not wait. Stop the work first.
 void rollcall_candidate_resign(rollcall_candidate* candidate);
 /// Leaves the group, so stop the work first. Call it before closing a member. Waits for

@@ -120,6 +120,10 @@ class ShardWorker {
   bool release(std::uint32_t shard, std::uint64_t token = 0);
   /// Has the worker asked for all its shards, and gives it no more. Does not wait.
   void drain();
+  /// See Candidate::set_meta().
+  [[nodiscard]] std::expected<void, Error> set_meta(const Candidate::Meta& meta) const {
+    return candidate_.set_meta(meta);
+  }
 
  private:
   Candidate candidate_;

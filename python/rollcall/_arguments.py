@@ -31,7 +31,11 @@ def text(name: str, value: object) -> bytes:
         wrong_type(name, value, "str")
     if "\0" in value:
         raise InvalidOption(f"{name}: found a NUL character; allowed: text without one")
-    return value.encode()
+    try:
+        return value.encode()
+    except UnicodeEncodeError:
+        raise InvalidOption(
+            f"{name}: found a lone surrogate; allowed: text that UTF-8 can encode") from None
 
 
 def texts(name: str, values: Iterable[object]) -> object:

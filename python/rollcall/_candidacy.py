@@ -4,15 +4,17 @@
 
 import ctypes
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ._arguments import Duration, seconds
+from ._arguments import Duration, details, seconds, wrong_type
 from ._children import report_children
 from ._library import (
-    CLOSED, FAILING, LEADING, LEFT, SPENT, TRIED, UNWATCHED, WATCHED, Owned, Result, call, quick)
+    CLOSED, FAILING, LEADING, LEFT, SPENT, TRIED, UNWATCHED, WATCHED, Owned, Result, call, lib,
+    quick)
 from ._waiting import Deadline, is_transient, log, wait_for
-from .errors import Denied, Error, Held, NameInUse, NotAllowed, Timeout, UnknownMember
+from .errors import (
+    Denied, Error, Held, LeadershipLost, NameInUse, NotAllowed, Timeout, UnknownMember)
 
 # Bits of the candidate's state, and for how many seconds to wait for one of them.
 Wait = tuple[int, float]
@@ -150,6 +152,17 @@ class Candidacy:
         if not is_held:  # a program that catches Timeout may take it for Held, and skip its work
             log.warning("%s", timeout)
         return timeout
+
+    def _set_meta(self, meta: Mapping[str, str]) -> None:
+        """Blocks inside the library."""
+        if not isinstance(meta, Mapping):
+            wrong_type("meta", meta, "a dict of str")
+        if not self._is_active:
+            raise LeadershipLost(f"this process {self._plan.words.not_held} {self.group}")
+        try:
+            call(lib.rollcall_candidate_set_meta, self._candidate, details(meta=dict(meta)))
+        except UnknownMember as error:
+            raise LeadershipLost(str(error)) from None
 
     def _is_lost(self) -> bool:
         state = self._state()

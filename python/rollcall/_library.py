@@ -60,6 +60,7 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "candidate_state": (c_uint32, _P, c_uint32, c_int64),
     "candidate_status": (_P, _P, _P),
     "candidate_overtime": (c_int64, _P, c_int64),
+    "candidate_set_meta": (_P, _P, _S),
     "candidate_resign": (None, _P),
     "candidate_close": (None, _P),
     "candidate_free": (None, _P),

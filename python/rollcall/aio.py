@@ -12,7 +12,7 @@ import inspect
 import sys
 import threading
 import weakref
-from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from subprocess import CompletedProcess
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
@@ -274,6 +274,10 @@ class Lease(lease.BaseLease):
         if not self._is_release_late:
             super()._abandon()
 
+    async def set_meta(self, meta: Mapping[str, str]) -> None:
+        """As rollcall.Lease.set_meta()."""
+        await asyncio.wrap_future(in_thread(lambda: self._set_meta(meta)))
+
     @with_run_keywords
     async def run(self, args: Command, **options: Any) -> "CompletedProcess[Any]":
         """As rollcall.Lease.run(). If it is cancelled, it stops the program and waits for that."""
@@ -354,6 +358,10 @@ class Membership(membership.BaseMembership):
         self._end()
         await _leave(self)
 
+    async def set_meta(self, meta: Mapping[str, str]) -> None:
+        """As rollcall.Membership.set_meta()."""
+        await asyncio.wrap_future(in_thread(lambda: self._set_meta(meta)))
+
 
 class Worker(shards.BaseWorker):
     """As rollcall.Worker. A lost lease cancels nothing: it shows as events."""
@@ -365,6 +373,10 @@ class Worker(shards.BaseWorker):
     async def __aexit__(self, *_: object) -> None:
         self._end()
         await _leave(self)
+
+    async def set_meta(self, meta: Mapping[str, str]) -> None:
+        """As rollcall.Worker.set_meta()."""
+        await asyncio.wrap_future(in_thread(lambda: self._set_meta(meta)))
 
     async def take(self, timeout: Duration | None = None) -> list[shards.ShardEvent]:
         """What has changed since the last call; empty if nothing did in time."""

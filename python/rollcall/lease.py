@@ -3,6 +3,7 @@
 """The leadership of a group."""
 
 import ctypes
+from collections.abc import Mapping
 from subprocess import CompletedProcess
 from typing import Any
 
@@ -99,6 +100,10 @@ class Lease(BaseLease):
             interruptible(lib.rollcall_candidate_close, self._candidate)
         self._leave_now()
         return is_lost
+
+    def set_meta(self, meta: Mapping[str, str]) -> None:
+        """Replaces the meta that others see. Raises LeadershipLost if the lease is lost."""
+        interruptible(self._set_meta, meta)
 
     def wait_lost(self, timeout: Duration | None = None) -> bool:
         """Sleeps while this process leads. True if it leads no more."""

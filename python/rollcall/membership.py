@@ -2,8 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """A place in a group that renews itself."""
 
+from collections.abc import Mapping
+
 from ._candidacy import Candidacy
 from ._compat import Self
+from ._waiting import interruptible
 
 
 class BaseMembership(Candidacy):
@@ -25,3 +28,7 @@ class Membership(BaseMembership):
     def __exit__(self, *_: object) -> None:
         self._end()
         self._leave_now()
+
+    def set_meta(self, meta: Mapping[str, str]) -> None:
+        """As Lease.set_meta(). It also counts when this process joins again."""
+        interruptible(self._set_meta, meta)

@@ -184,6 +184,7 @@ class GroupMember(Record):
     joined_at: str | None = None
     held_since: str | None = None
     draining: bool = False
+    ends_with_member: bool = False
 
 
 class _GroupSource:

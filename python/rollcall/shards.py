@@ -4,7 +4,7 @@
 
 import math
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import field
 from typing import Literal, Protocol
 
@@ -12,7 +12,7 @@ from ._arguments import Duration, key_bytes, number
 from ._candidacy import Candidacy, Plan, Wait
 from ._compat import Self
 from ._library import CLOSED, SHARD_NEWS, Result, quick
-from ._waiting import Deadline, wait_for
+from ._waiting import Deadline, interruptible, wait_for
 from .errors import LeadershipLost, NotAllowed
 from .records import Record, dataclass
 
@@ -174,6 +174,10 @@ class Worker(BaseWorker):
     def __exit__(self, *_: object) -> None:
         self._end()
         self._leave_now()
+
+    def set_meta(self, meta: Mapping[str, str]) -> None:
+        """As Lease.set_meta(). It also counts when this process joins again."""
+        interruptible(self._set_meta, meta)
 
     def take(self, timeout: Duration | None = None) -> list[ShardEvent]:
         """What has changed since the last call; empty if nothing did in time.

@@ -13,13 +13,9 @@
 namespace rollcall {
 
 /// In the meta of a group's leader: `auto` puts nobody into the group, also not when it is empty
-/// later.
+/// later. A member with a lease and this key takes turns.
 inline constexpr std::string_view auto_meta_key = "auto";
 inline constexpr std::string_view auto_meta_off = "off";
-/// In the meta of a client: the member of the cluster whose failure removes it.
-inline constexpr std::string_view ends_with_meta_key = "rollcall.ends-with";
-/// In the meta of a candidate, but never shown: a random text by which it recognises its own join.
-inline constexpr std::string_view claim_meta_key = "rollcall.claim";
 /// `group lead --once-for` keeps its last run in this member, of the group with this suffix.
 inline constexpr std::string_view last_run_id = "last";
 inline constexpr std::string_view last_run_suffix = ".done";

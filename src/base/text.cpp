@@ -166,16 +166,23 @@ bool is_utf8(std::string_view text) {
 }
 
 bool is_valid_group_name(std::string_view name) {
-  if (name.empty() || name.size() > name_size_max || !is_letter_or_digit(name.front())) {
-    return false;
+  if (name.empty() || name.size() > group_name_bytes_max) return false;
+  unsigned char before = 0;
+  for (const char c : name) {
+    const auto byte = static_cast<unsigned char>(c);
+    // U+0080 to U+009F are control characters too.
+    if (byte < 0x20 || byte == 0x7F || (before == 0xC2 && byte < 0xA0)) return false;
+    before = byte;
   }
-  return std::ranges::all_of(name, [](char c) {
-    return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-' || c == '/' || c == ':';
-  });
+  return is_utf8(name);
 }
 
 bool is_valid_name(std::string_view name) {
-  return is_valid_group_name(name) && !name.contains('/') && !name.contains(':');
+  if (name.empty() || name.size() > name_size_max || !is_letter_or_digit(name.front())) {
+    return false;
+  }
+  return std::ranges::all_of(
+      name, [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; });
 }
 
 std::string shell_word(std::string_view text) {

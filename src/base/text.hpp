@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstddef>
 #include <expected>
 #include <optional>
 #include <string>
@@ -24,8 +25,9 @@ std::optional<bool> parse_switch(std::string text, std::string_view on, std::str
 
 /// 1 to 128 bytes of letters, digits, '.', '_', '-'; begins with a letter or digit.
 bool is_valid_name(std::string_view name);
-/// The name of a group or a lock. It may also have '/' and ':', as in "orders/42".
+/// The name of a group or a lock: 1 to 256 bytes of UTF-8 without control characters.
 bool is_valid_group_name(std::string_view name);
+inline constexpr std::size_t group_name_bytes_max = 256;
 
 /// Whether it is UTF-8, and so can be put into JSON as it is.
 /// Source: RFC 3629, section 4.
@@ -49,7 +51,7 @@ inline constexpr std::string_view label_rule =
 
 /// What is_valid_group_name() allows, for error messages.
 inline constexpr std::string_view group_name_rule =
-    "1 to 128 letters, digits, '.', '_', '-', '/' or ':', beginning with a letter or digit";
+    "1 to 256 bytes of UTF-8 without control characters";
 /// What is_valid_name() allows, for error messages.
 inline constexpr std::string_view name_rule =
     "1 to 128 letters, digits, '.', '_' or '-', beginning with a letter or digit";

@@ -73,10 +73,9 @@ TEST(CliProgram, ExplainsEveryMisuseInOneLine) {
       {{"group", "join", "g"},
        "rollcall: group join: id is required; 'rollcall group join --help' shows what is "
        "allowed\n"},
-      {{"group", "join", "a b", "x"},
-       "rollcall: group join: group: 'a b' is not a valid name: 1 to 128 letters, digits, '.', "
-       "'_', '-', '/' or ':', beginning with a letter or digit; 'rollcall group join --help' shows "
-       "what is allowed\n"},
+      {{"group", "join", "a\tb", "x"},
+       "rollcall: group join: group: 'a\\x09b' is not a valid name: 1 to 256 bytes of UTF-8 "
+       "without control characters; 'rollcall group join --help' shows what is allowed\n"},
       {{"restore", "file", "--data-dir", "d", "--cluster", "a b"},
        "rollcall: restore: --cluster: 'a b' is not a valid name: 1 to 128 letters, digits, '.', "
        "'_' or '-', beginning with a letter or digit; 'rollcall restore --help' shows what is "

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/feeds.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <map>
 #include <set>
@@ -54,6 +55,8 @@ void apply_change(const ViewChange& change, Group& group) {
     order = std::move(group.view.members);
     std::erase_if(order, [&](const std::string& id) { return left.contains(id); });
     for (const GroupMember& one : change.joined) order.push_back(one.spec.id);
+    const auto leader = std::ranges::find(order, change.view.leader);
+    if (leader != order.end()) std::iter_swap(order.begin(), leader);
   }
   const std::vector<GroupMember> before = std::exchange(group.members, {});
   std::map<std::string_view, const GroupMember*> by_id;

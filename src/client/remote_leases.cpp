@@ -22,11 +22,18 @@ api::LeaseCall shown_call(const lease::Call& call) {
           .claim = call.claim,
           .watch = call.wants_witness,
           .shards = call.request.shards,
-          .lapsed = call.request.has_lapsed ? std::optional(true) : std::nullopt};
+          .lapsed = call.request.has_lapsed ? std::optional(true) : std::nullopt,
+          .meta = call.request.action == Action::set_meta ? std::optional(call.member.meta)
+                                                          : std::nullopt};
 }
 
 /// An agent that answers that it is stopping, or broken, may still have done the call.
 std::unexpected<Error> failed_call(Refusal refusal) {
+  if (refusal.error.field == "calls[0].action" || refusal.error.field == "calls[0].meta") {
+    return std::unexpected(Error{ErrorCode::not_allowed,
+                                 "needs-upgrade: this agent cannot change the meta of a lease; "
+                                 "upgrade all agents to 0.5.0 or later"});
+  }
   ErrorCode& code = refusal.error.code;
   if (refusal.status != 0 && (code == ErrorCode::unreachable || code == ErrorCode::storage)) {
     code = ErrorCode::timeout;

@@ -12,6 +12,7 @@
 #include "base/check.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/registry.hpp"
+#include "protocol/registry/upgrade/previous_commands.hpp"
 
 namespace rollcall::registry {
 namespace {
@@ -35,14 +36,17 @@ void fuzz(Bytes bytes) {
   const auto command = decode_command(bytes);
   const auto request = peek_request(bytes);
   if (!command) return;
-  const ByteVector again = encode(*command);
+  const ByteVector again = command->is_old ? upgrade::encode_old(*command) : encode(*command);
   ROLLCALL_CHECK(std::ranges::equal(again, bytes));
   ROLLCALL_CHECK(request == command->request);
   Registry registry(cluster);
-  put(registry, encode({.request = {}, .action = Join{"jobs", member("a")}}));
-  put(registry, encode({.request = {}, .action = Join{"jobs", member("b")}}));
+  put(registry, upgrade::encode_old({.request = {}, .action = Join{"jobs", member("a")}}));
+  put(registry, upgrade::encode_old({.request = {}, .action = Join{"jobs", member("b")}}));
   put(registry, bytes);
   put(registry, bytes);
+  const auto before_switch = Registry::restore(registry.snapshot(), cluster);
+  ROLLCALL_CHECK(before_switch && before_switch->snapshot() == registry.snapshot());
+  put(registry, encode({.request = {}, .action = SetVersion()}));
   const auto restored = Registry::restore(registry.snapshot(), cluster);
   ROLLCALL_CHECK(restored && restored->snapshot() == registry.snapshot());
 }

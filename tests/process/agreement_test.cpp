@@ -235,7 +235,7 @@ TEST_P(EitherEngineTest, RefusesBadRequestsBeforeTheLog) {
       {"PUT", member_path("g", client_a), R"({"address":"x","colour":"red"})", "colour"},
       {"PUT", member_path("g", client_a), R"({"address":"x","meta":{"k":7}})", "meta"},
       {"PUT", member_path("g", client_a), R"({"address":"x","check":{"type":"ping"}})", "check"},
-      {"PUT", member_path("g%20h", client_a), R"({"address":"x"})", "group"},
+      {"PUT", member_path("g%09h", client_a), R"({"address":"x"})", "group"},
       {"PUT", member_path("g", std::string(300, 'a')), R"({"address":"x"})", "id"},
       {"PUT", member_path("cluster", client_a), R"({"address":"x"})", ""},
       {"GET", "/v1/groups/g?consistency=eventual", "", "consistency"},

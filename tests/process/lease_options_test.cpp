@@ -271,7 +271,7 @@ Json read_back(Json group, Json join) {
   Json member = group["members"].at(0);
   member["count"] = group["shards"];
   member["limit"] = group["limit"];
-  member["ends_with_member"] = member["meta"].erase(std::string(ends_with_meta_key)) == 1;
+  member["ends_with_member"] = member.value("ends_with_member", false);
   member["meta"].erase(std::string(auto_meta_key));
   member["check"] = {{"type", member["check"]["type"]}, {"target", member["check"]["target"]}};
   member["ends_with_process"] = join.value("watch", false);

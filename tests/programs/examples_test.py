@@ -3,7 +3,6 @@
 """The examples, as their comments say to run them."""
 import contextlib
 import os
-import runpy
 import sqlite3
 import subprocess
 import sys
@@ -140,20 +139,6 @@ class Examples(unittest.TestCase):
         test = self.run_example(0, sys.executable, "-B", "-m", "pytest", "-W", "error",
                                 "-p", "no:cacheprovider", PYTHON / "billing_test.py")
         self.assertEqual(test.wait(), 0, test.said())
-
-    def test_every_key_gets_a_lock_of_its_own(self):
-        example = self.python(0, "lock_name.py")
-        self.assertEqual((example.wait(), example.said()), (
-            0, "holding customers/ada_40example.com\nholding customers/zo_c3_ab\n"))
-
-        lock_name = runpy.run_path(PYTHON / "lock_name.py")["lock_name"]
-        keys = ["", "a@b", "a_40b", "A@b", "a/b", "..", "a=+%\0 ", "ë" * 500, "ë" * 501,
-                *("x" * size for size in (117, 118, 119, 120))]
-        keys.append(lock_name("customers", "ë" * 500).removeprefix("customers/"))
-        client = self.machines[0].client()
-        with contextlib.ExitStack() as held:
-            for key in keys:
-                held.enter_context(client.lock(lock_name("customers", key), timeout=0))
 
     def test_plain_http(self):
         self.expect_succession(lambda _: [sys.executable, PYTHON / "plain_http.py"])

@@ -115,13 +115,6 @@ class HoldTest(ClusterTest):
 
         self.assertEqual(tokens, [1, 2, 3])
 
-    def test_a_waiter_is_told_of_a_leader_that_takes_no_turn(self):
-        self.here.ask("PUT", f"/v1/groups/{self.group}/members/web1", {})
-
-        answer = Hold(self.group).ask(self.here)
-
-        self.assertEqual((answer["leader"], answer["leader_plain"]), ("web1", True))
-
     def test_no_agent_lists_a_shard_again_whose_release_another_has_confirmed(self):
         """A member without a vote is behind for a moment after some of these releases."""
         voters = self.here.ask("GET", "/v1/status")[1]["agreement"]["voters"]
@@ -260,8 +253,8 @@ class HoldTest(ClusterTest):
         held.ask(self.here)
         taken.ask(self.here)
         mistakes = [
-            (400, "group", {"group": "orders 42"}), (400, "group", {"group": "auto"}),
-            (400, "group", {"group": "cluster"}), (400, "group", {"group": "rollcall.drains"}),
+            (400, "group", {"group": "orders\t42"}), (400, "group", {"group": "auto"}),
+            (400, "group", {"group": "cluster"}),
             (400, "id", {"id": ""}),
             (400, "member.address", {"member": {"address": "a" * 257}}),
             (400, "ticket", {"ticket": held.call["ticket"]}), (400, "ticket", {"ticket": 7}),

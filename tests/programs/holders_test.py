@@ -51,8 +51,6 @@ class HoldersTest(unittest.TestCase):
         self.put(self.third, "export", "last")
         released_at = now()
         self.first.command("group", "leave", "export", "old", "--incarnation", 1)
-        eventually(lambda: any(mark["address"] == "export" for mark in self.first.ask(
-            "GET", "/v1/groups/rollcall.turns")[1].get("members", [])))
         holder, waiter = before = self.members(self.first, "export")
 
         for machine in self.machines:
@@ -105,7 +103,7 @@ class HoldersTest(unittest.TestCase):
         self.assertRegex(shown, rf"shop/a 1 holder 1 {self.first.name} #\w+ [\d.ms]+ 1 holder\n")
         self.assertIn("the first 2 of 3 are shown", shown)
         self.assertIn("db9", self.third.command("groups", "--agent", "db9", status=1))
-        for wrong in ("limit=0", "limit=many", "order=size", "agent=", "prefix=" + "x" * 129):
+        for wrong in ("limit=0", "limit=many", "order=size", "agent=", "prefix=" + "x" * 257):
             self.assertEqual(self.third.ask("GET", f"/v1/groups?{wrong}")[0], 400, wrong)
 
     def test_the_list_finds_the_last_of_thousands_of_locks(self):
@@ -278,4 +276,3 @@ class HoldersTest(unittest.TestCase):
         self.assertIn("has no lease", self.first.command("group", "drain", "plain", "w1", status=1))
         self.assertIn("has no member 'w2'",
                       self.first.command("group", "drain", "plain", "w2", status=1))
-        self.assertEqual(self.first.ask("PUT", "/v1/groups/rollcall.drains/members/w1")[0], 400)

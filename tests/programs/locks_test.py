@@ -283,7 +283,7 @@ class LocksTest(unittest.TestCase):
             self.assertGreater(later.token, lease.token)
 
     def test_bad_arguments_name_what_is_allowed(self):
-        for name, limit, allowed in (("/orders", 1, "beginning with a letter"), ("a b", 1, "':'"),
+        for name, limit, allowed in (("x" * 257, 1, "1 to 256 bytes"), ("a\tb", 1, "control"),
                                      ("a", 0, "1 to 4096"), ("a", 4097, "1 to 4096")):
             with self.assertRaisesRegex(rollcall.InvalidOption, allowed):
                 self.client.lock(name, limit=limit).acquire()

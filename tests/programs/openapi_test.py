@@ -318,7 +318,7 @@ class OpenApi(unittest.TestCase):
                 ("shards", {"type": "shards", "name": "clicks"}),
                 ("service", {"type": "service", "name": "shop"}),
                 ("gap", {"type": "events", "since": 1_000_000}),
-                ("watch", {"type": "group", "name": "not a name"})]):
+                ("watch", {"type": "group", "name": "not\ta name"})]):
             self.ask("PATCH", path, {"add": [{"key": key, **watch}]})
             shared.until(event)
         return shared

@@ -57,3 +57,8 @@ class ShardMetricsTest(unittest.TestCase):
 
         self.assertEqual(self.metrics("(other)")["shards"], 12)
         self.assertEqual(self.page().count("\nrollcall_shards{"), 101)
+
+        self.join("(other)", "w1")
+
+        eventually(lambda: self.metrics("(other)")["shards"] == 16, self.page)
+        self.assertEqual(self.page().count('\nrollcall_shards{group="(other)"'), 1)

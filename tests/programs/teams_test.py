@@ -203,7 +203,7 @@ class TeamsTest(unittest.TestCase):
         self.assertEqual(second.connections, 0)
 
     def test_an_odd_prefix_makes_no_unlimited_token(self):
-        for prefix in ("", "[]", "{}", "*", "a b", "a,"):
+        for prefix in ("", "a\tb", "x" * 257):
             self.machine.command("token", "create", "write", "--prefix", prefix, status=2)
         self.machine.command("token", "create", "write", "--read-prefix", "db", status=2)
         self.machine.command("token", "create", "operate", "--prefix", "db", status=2)

@@ -43,7 +43,7 @@ TEST_F(ClusterLeaderChoice, NoViewIsLedByAWorkerWhileTheServersRestart) {
 }
 
 TEST_F(ClusterLeaderChoice, NorWhenAnOperatorRemovesTheLeader) {
-  world.log(2)->remove({{"cluster", world.name(0)}}, 2s, [](const auto&) {});
+  world.log(2)->remove({"cluster", world.name(0)}, 2s, [](const auto&) {});
   world.run_for(5s);
   EXPECT_EQ(leaders_so_far(), (Members{0, 3}));
 }

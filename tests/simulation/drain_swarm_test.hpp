@@ -9,7 +9,6 @@
 
 #include "base/sample_names_test.hpp"
 #include "lease_client_test.hpp"
-#include "protocol/registry/marks.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -17,7 +16,7 @@ namespace rollcall::sim::agreement {
 /// slow to stop: they work on for up to the last deadline that they were given.
 ///
 /// Safety: no more than the limit work at once. Liveness: once the faults have healed, no drained
-/// entry or stale mark is left, and the limit is used again.
+/// entry is left, and the limit is used again.
 class DrainSwarm {
  public:
   explicit DrainSwarm(std::uint64_t seed)
@@ -42,7 +41,8 @@ class DrainSwarm {
     run_for(10s + 3 * ttl_);
     expect(working_ == limit_, "the work does not go on");
     expect(drains_ > 0, "nothing was drained");
-    expect(!has_marks(registry::MarkKind::drain), "a drain does not end");
+    expect(script_.checkers.reference().find(leased_group)->drained_count() == 0,
+           "a drain does not end");
     return objections_;
   }
 
@@ -79,8 +79,8 @@ class DrainSwarm {
     const registry::Member& member =
         std::next(group->members().begin(), static_cast<std::ptrdiff_t>(place))->second;
     const registry::MemberName name{group->name(), std::string(member.spec.id()), member.since};
-    log->join(registry::mark(registry::MarkKind::drain, name, {}), 5s,
-              [this](const auto& result) { drains_ += result ? 1 : 0; });
+    log->submit(registry::Drain{name}, 5s,
+                [this](const auto& result) { drains_ += result ? 1 : 0; });
   }
 
   void add_fault() {
@@ -133,10 +133,6 @@ class DrainSwarm {
     static_cast<void>(world().world().run_until(step, time, 5ms));
   }
 
-  [[nodiscard]] bool has_marks(registry::MarkKind kind) const {
-    const auto* const marks = script_.checkers.reference().find(registry::group_of_marks(kind));
-    return marks != nullptr && !marks->is_empty();
-  }
   void expect(bool holds, const std::string& otherwise) {
     if (!holds && !objections_.contains(otherwise)) objections_ += otherwise + "\n";
   }

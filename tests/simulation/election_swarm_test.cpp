@@ -4,8 +4,10 @@
 
 #include <gtest/gtest.h>
 
+#include "condition_swarm_test.hpp"
 #include "drain_swarm_test.hpp"
 #include "simulation_test.hpp"
+#include "switch_swarm_test.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {
@@ -25,6 +27,22 @@ TEST_P(LeaseDrains, NeverStartASuccessorBesideTheHolder) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, LeaseDrains, testing::ValuesIn(seeds(20)), seed_name);
+
+class Conditions : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(Conditions, HoldAtALaggingAgentAndInAnAgedCluster) {
+  EXPECT_EQ(run_condition_swarm(GetParam()), "");
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, Conditions, testing::ValuesIn(seeds(10)), seed_name);
+
+class Upgrades : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(Upgrades, LoseNothingAtTheSwitch) {
+  EXPECT_EQ(run_switch_swarm(GetParam()), "");
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, Upgrades, testing::ValuesIn(seeds(6)), seed_name);
 
 }  // namespace
 }  // namespace rollcall::sim::agreement

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "protocol/registry/marks.hpp"
 #include "thin_program_test.hpp"
 
 namespace rollcall::sim::agreement {
@@ -160,7 +159,7 @@ class HoldSwarm {
                                     group->leader()->since};
     const auto ignore = [](const auto&) {};
     if (wish != shards) {
-      return log->join(registry::mark(registry::MarkKind::drain, name, {}), 5s, ignore);
+      return log->submit(registry::Drain{name}, 5s, ignore);
     }
     const auto state =
         prng_.chance(0.5) ? registry::WorkerState::draining : registry::WorkerState::condemned;

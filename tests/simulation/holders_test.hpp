@@ -27,12 +27,15 @@ class Holders {
   /// The seed decides which of them leads the log.
   [[nodiscard]] std::size_t agent(std::size_t place) const { return (first_ + place) % 3; }
 
-  LeaseClient& start(std::size_t place, const std::string& id, const registry::Meta& meta = {}) {
+  LeaseClient& start(std::size_t place, const std::string& id, bool ends_with_member = false) {
     return clients_.emplace_back(script_,
-                                 LeaseClient::Options{{agent(place)}, id, clients_.size(), meta});
+                                 LeaseClient::Options{.agents = {agent(place)},
+                                                      .id = id,
+                                                      .number = clients_.size(),
+                                                      .ends_with_member = ends_with_member});
   }
-  LeaseClient& join(std::size_t place, const std::string& id, const registry::Meta& meta = {}) {
-    LeaseClient& client = start(place, id, meta);
+  LeaseClient& join(std::size_t place, const std::string& id, bool ends_with_member = false) {
+    LeaseClient& client = start(place, id, ends_with_member);
     expect(run_until([&] { return client.is_held(); }, 3 * lease_time), "it does not join");
     return client;
   }
@@ -45,7 +48,8 @@ class Holders {
     script_.checkers.on_release(client.name());
     LogProcess& log = *world().log(client.agent());
     if (cause == registry::Cause::expired) return log.end_lease(client.name());
-    log.remove({client.name(), cause}, 1h, [](const auto&) {});
+    log.submit(registry::Dismiss{client.name(), registry::Dismiss::Reason::released}, 1h,
+               [](const auto&) {});
   }
 
   bool run_until(const std::function<bool()>& condition, Duration limit) {
@@ -123,8 +127,7 @@ inline std::string lose_the_agent(std::uint64_t seed) {
 /// With "ends with its member": the agent restarts as planned, and later its host loses power.
 inline std::string tie_to_the_member(std::uint64_t seed) {
   Holders all(seed);
-  const LeaseClient& first =
-      all.join(0, "a"_id, {{std::string(ends_with_meta_key), all.world().name(all.agent(0))}});
+  const LeaseClient& first = all.join(0, "a"_id, /*ends_with_member=*/true);
   const LeaseClient& next = all.join(1, "b"_id);
   all.world().leave(first.agent());
   all.run_until([&] { return !all.world().is_running(first.agent()); }, 5s);

@@ -13,7 +13,6 @@
 #include "client/election/calls.hpp"
 #include "client/election/position.hpp"
 #include "lab/sim/agreement/whole_cluster.hpp"
-#include "protocol/registry/marks.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -51,12 +50,15 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
       case election::Action::renew:
         return log().heartbeat(holder(), timeout_, then(&LeaseCall::on_renewed));
       case election::Action::release:
-        return log().remove(removal(), timeout_, then(&LeaseCall::on_removed));
+        return log().submit(removal(), timeout_, then(&LeaseCall::on_changed));
       case election::Action::hand_over:
         return log().submit(release(), timeout_, then(&LeaseCall::on_shards_changed));
       case election::Action::drain:
         return log().submit(registry::SetWorker{holder(), registry::WorkerState::draining},
                             timeout_, then(&LeaseCall::on_shards_changed));
+      case election::Action::set_meta:
+        return log().submit(registry::SetMeta{holder(), join().member.meta}, timeout_,
+                            then(&LeaseCall::on_changed));
     }
   }
 
@@ -77,6 +79,7 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
   }
   void on_joined(const registry::Result& result) {
     if (result.status == registry::Status::id_in_use) return fail(ErrorCode::name_in_use);
+    if (result.status == registry::Status::other_kind) return fail(ErrorCode::not_allowed);
     succeed(name(result.status == registry::Status::done ? result.number : 0));
   }
   void on_renewed(const registry::Heartbeat& outcome) {
@@ -87,11 +90,11 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     }
     if (outcome == registry::Heartbeat::renewed) return succeed(holder());
     const registry::Member* const member = log().registry().find_member(holder());
-    const bool is_drained = member && registry::is_drained(log().registry(), call_.group, *member);
+    const bool is_drained = member && member->state.is_drained;
     done_(std::unexpected(Error{
         ErrorCode::unknown_member, {}, std::string(is_drained ? election::drained_field : "")}));
   }
-  void on_removed(const registry::Result& result) {
+  void on_changed(const registry::Result& result) {
     result.status == registry::Status::done ? succeed(holder()) : fail(ErrorCode::unknown_member);
   }
   void on_shards_changed(const registry::Result&) { succeed(holder()); }
@@ -114,10 +117,8 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     registry::Terms terms{.limit = given.limit};
     if (given.shards > 0)
       terms = {given.limit, given.shards, given.hand_over_time, given.balance_after};
-    if (!call_.claim.empty()) {
-      member.meta.push_back({std::string(claim_meta_key), call_.claim});
-    }
-    std::ranges::sort(member.meta, {}, &registry::MetaEntry::key);
+    member.claim = call_.claim;
+    if (given.ends_with_member) member.ends_with = world_.name(run_.member);
     return {.group = call_.group, .member = member, .terms = terms};
   }
   [[nodiscard]] registry::ReleaseShards release() const {
@@ -130,8 +131,8 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     return {call_.group, call_.member.id, incarnation};
   }
   [[nodiscard]] registry::MemberName holder() const { return name(call_.request.incarnation); }
-  [[nodiscard]] consensus::Removal removal() const {
-    return {holder(), registry::Cause::left, call_.request.has_lapsed};
+  [[nodiscard]] registry::Dismiss removal() const {
+    return election::release_of(holder(), call_.request);
   }
   [[nodiscard]] LogProcess& log() const { return *world_.log(run_.member); }
 

@@ -26,6 +26,7 @@ class LeaseClient {
     std::uint64_t seed = 0;
     std::string group = std::string(leased_group);
     registry::Terms terms = {};
+    bool ends_with_member = false;
   };
 
   LeaseClient(LogScript& script, const Options& options)
@@ -45,6 +46,7 @@ class LeaseClient {
     return {candidacy_->options().group, id(), election().incarnation()};
   }
   [[nodiscard]] const std::string& id() const { return candidacy_->options().id; }
+  [[nodiscard]] Duration ttl() const { return candidacy_->options().ttl; }
   [[nodiscard]] const std::string& address() const { return candidacy_->options().address; }
   [[nodiscard]] const std::vector<std::size_t>& agents() const { return process_->link.agents; }
   [[nodiscard]] std::size_t agent() const { return process_->link.agent(); }
@@ -58,11 +60,13 @@ class LeaseClient {
                                .id = options.id,
                                .address = "10.20.0.7:" + std::to_string(8000 + options.number),
                                .ttl = options.ttl,
+                               .ends_with_member = options.ends_with_member,
                                .limit = options.terms.limit,
                                .needs_turn = options.terms.shards == 0,
                                .shards = options.terms.shards,
                                .hand_over_time = options.terms.hand_over_time,
                                .balance_after = options.terms.balance_after};
+    if (candidate.needs_turn) candidate.meta[std::string(auto_meta_key)] = auto_meta_off;
     for (const auto& [key, value] : options.meta) candidate.meta[key] = value;
     return candidate;
   }

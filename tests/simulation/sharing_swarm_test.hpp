@@ -116,8 +116,9 @@ class SharingSwarm {
     if (!one.has_shards || agent == nullptr) return;
     if (prng_.chance(0.5)) one.paused_until = pool_.now() + ttl / 4;  // it hears of that late
     const registry::MemberName name{std::string(ShardPool::shard_group), one.client.id()};
-    if (prng_.chance(0.5)) return agent->remove({name}, ttl, [](const auto&) {});
-    agent->leave({name.group, name.id, {}}, ttl, [](const auto&) {});
+    using Reason = registry::Dismiss::Reason;
+    agent->submit(registry::Dismiss{name, prng_.chance(0.5) ? Reason::remove : Reason::leave}, ttl,
+                  [](const auto&) {});
   }
   /// As if releases of its shards' earlier grants had been on their way until now. The worker hears
   /// nothing meanwhile, and a new one could take the shards.

@@ -118,7 +118,7 @@ TEST_P(Views, ARemovalThatReachedTwoOfFiveIsCommittedOnceByTheNextLeader) {
   for (const std::size_t other : {1U, 2U, 3U, 4U}) world().cut(other, 0);
   for (const std::size_t other : {1U, 4U}) world().cut(0, other);
   script_->checkers.on_removal("cluster", world().name(4));
-  world().log(0)->remove({{"cluster", world().name(4)}}, 1s, [](const auto&) {});
+  world().log(0)->remove({"cluster", world().name(4)}, 1s, [](const auto&) {});
   world().run_for(20ms);
   ASSERT_EQ(view_at(0).number, 5U);
 

@@ -87,7 +87,7 @@ inline std::string ask_a_deposed_leader(std::uint64_t seed) {
     script.world.accuse((old + i) % 3, old, script.world.now() + 9s);
   }
   script.checkers.on_removal(client.group, client.id);
-  script.world.log((old + 1) % 3)->remove({client}, 9s, count);
+  script.world.log((old + 1) % 3)->remove(client, 9s, count);
   if (!script.soon([&] { return done == 2; }, 9s)) return "the client was not removed";
 
   std::string wrong;

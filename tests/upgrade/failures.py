@@ -11,6 +11,11 @@ class Failures:
     def __init__(self, fleet: Fleet, problems: list[str]) -> None:
         self._fleet, self._problems = fleet, problems
         self._read_until: dict[int, int] = {}  # the last index, by the agent's process id
+        self._killed: Agent | None = None
+
+    def excuse(self, killed: Agent) -> None:
+        """This member is killed on purpose, and its events go with it."""
+        self._killed = killed
 
     def check(self) -> None:
         for observer in self._fleet.members:
@@ -20,12 +25,15 @@ class Failures:
         """Since the last check, the others have seen the member leave and join."""
         for observer in self._fleet.others(member):
             events = self._read(observer, self._problems)
+            if observer is self._killed:
+                continue
             self._problems += [f"{observer.name} has no event {kind} of {member.name}"
                                for kind in ("member-leave", "member-join")
                                if (kind, member.name) not in events]
 
     def check_crash(self, victim: Agent, seconds: float) -> None:
         """The very check that has found no failure so far must report this one in time."""
+        self._killed = None
         others = self._fleet.others(victim)
         expected = {f"{one.name} declared {victim.name} failed" for one in others}
         reported: list[str] = []
@@ -54,6 +62,7 @@ class Failures:
             if event["type"].startswith("member-"):
                 found.add((event["type"], event["member"]["name"]))
         self._read_until[observer.process.id] = last
+        excused = self._killed.name if self._killed else ""
         problems += [f"{observer.name} declared {name} failed"
-                     for kind, name in found if kind == "member-failed"]
+                     for kind, name in found if kind == "member-failed" and name != excused]
         return found

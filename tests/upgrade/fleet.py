@@ -91,6 +91,14 @@ class Fleet:
         for member in self.members:
             member.add_flags("--registry", f"etcd://{address}")
 
+    def log_keepers_beside(self, leader: Agent, stopped: Agent) -> list[processes.Process]:
+        """The processes without which that leader commits nothing."""
+        if self._etcd:
+            return [self._etcd]
+        voters = leader.request("GET", "/v1/status")["agreement"]["voters"]
+        return [one.process for one in self.others(leader)
+                if one.name in voters and one is not stopped]
+
     def stop(self, member: Agent) -> None:
         member.process.signal(signal.SIGTERM)
         wait_until(f"{member.name} to exit", member.process.has_ended)

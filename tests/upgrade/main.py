@@ -3,8 +3,11 @@
 """Upgrades a real cluster of the previous release to the present build, one member at a time.
 
 Five encrypted agents with data directories run on loopback, first with Raft and then with etcd as
-their log. Clients write and renew short leases through all of them throughout. The test fails if:
+their log. Clients write and renew short leases through all of them throughout. When the last
+member is back, the leader is killed before it can commit the switch to the new version. The test
+fails if:
 
+- the switch comes before that, or does not come afterwards;
 - a member is declared failed, or an acknowledged write is lost;
 - a watch cannot resume from the first change that the released members stored;
 - the holder of a lock, a semaphore or shards loses its lease, its fencing token or its age;
@@ -30,6 +33,7 @@ from agents import Agent
 from failures import Failures
 from fleet import ENGINES, REQUEST_ERRORS, SIZE, Fleet
 from holders import Holders
+from switch import Switch
 from turns import Turns
 from writes import Writes
 
@@ -48,6 +52,7 @@ class Upgrade:
         self._failures = Failures(fleet, self.problems)
         self._writes = Writes(fleet.members, self.problems)
         self._holders = Holders(fleet.members, self.problems)
+        self._switch = Switch(fleet, self.problems)
         self._turns = Turns(fleet.members, self.problems)
 
     def run(self, new: pathlib.Path) -> None:
@@ -56,6 +61,7 @@ class Upgrade:
             for member in self._members:
                 self._replace(member, new)
                 self._check_step(member)
+            self._switch.check(7)
             self._turns.check_handover(self._members[0])
         finally:
             self._holders.stop()
@@ -70,7 +76,8 @@ class Upgrade:
         self._failures.check_crash(victim, SOAK_SECONDS)
 
     def summary(self) -> str:
-        return (f"{SIZE} members upgraded, no false failure, no drain or age lost, "
+        return (f"{SIZE} members upgraded, leader killed in the switch, no false failure, "
+                f"no drain or age lost, "
                 f"{self._holders.summary()}, {self._writes.summary()}")
 
     def _start(self) -> None:
@@ -89,7 +96,11 @@ class Upgrade:
         self._fleet.stop(member)
         self._writes.await_more(self._fleet.others(member))
         member.binary = new
-        member.start()
+        if member is self._members[-1]:
+            self._switch.check(6)
+            self._switch.start_last_and_kill_leader(member, self._failures)
+        else:
+            member.start()
         self._fleet.await_whole()
 
     def _check_step(self, upgraded: Agent) -> None:

@@ -107,6 +107,7 @@ class Turns:
                        lambda: "held_since" in read_group(member, group)["waiter"])
             member.request("PUT", path_of(group, name), LOCK)
         member.request("PUT", path_of("billing", "newcomer"), SHARDS)
+        member.request("PUT", path_of("ann%40example.com", "newcomer"), LOCK)
 
     def _release(self, member: Agent, path: str) -> None:
         member.request("DELETE", f"{path}?incarnation={self._incarnations.pop(path)}")

@@ -13,6 +13,7 @@
 #include "cli/client/view_follower.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/group_options.hpp"
+#include "cli/output/group_name.hpp"
 #include "cli/output/group_text.hpp"
 #include "cli/output/leftovers.hpp"
 #include "cli/output/shown_pairs.hpp"
@@ -164,7 +165,7 @@ terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
     const std::string text = fmt::format(
         "{} is condemned: it stays in {}, with the shards that it does not release, until its "
         "lease ends",
-        options.id, options.group);
+        options.id, shown_group(options.group));
     if (options.agent.json) terminal::remark(what, text);
     return present_line(options.agent, answer, text);
   }
@@ -172,10 +173,11 @@ terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
     return present_line(
         options.agent, answer,
         fmt::format("{} is told to stop; it stays in {} until it releases its lease, or that ends",
-                    options.id, options.group));
+                    options.id, shown_group(options.group)));
   }
   return present(options.agent, answer, [&](const api::GroupChange& change) {
-    std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, options.group, change.view);
+    std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, shown_group(options.group),
+                             change.view);
   });
 }
 
@@ -195,7 +197,7 @@ terminal::Outcome<terminal::ExitCode> run_group_heartbeat(const MemberOptions& o
   const auto answer = ask(options.agent, "group heartbeat", api::renew_lease,
                           {.path = {options.group, options.id}});
   return present_line(options.agent, answer,
-                      options.id + " has renewed its lease in " + options.group);
+                      options.id + " has renewed its lease in " + shown_group(options.group));
 }
 
 MemberOptions& add_member_words(

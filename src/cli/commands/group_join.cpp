@@ -8,6 +8,7 @@
 
 #include "base/leading.hpp"
 #include "cli/commands/group_options.hpp"
+#include "cli/output/group_name.hpp"
 #include "cli/signal_queue.hpp"
 #include "client/lease_requests.hpp"
 #include "system/terminal/command_setup.hpp"
@@ -20,9 +21,9 @@ constexpr const char* ttl_default = "10s";
 
 void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOptions& agent) {
   if (agent.json) return print_body(joined.body);
-  std::cout << printable(fmt::format("{} is in {}{} (view {})", joined.id, joined.group,
-                                     joined.leads.value_or(false) ? " and leads it" : "",
-                                     joined.view))
+  std::cout << printable(
+                   fmt::format("{} is in {}{} (view {})", joined.id, shown_group(joined.group),
+                               joined.leads.value_or(false) ? " and leads it" : "", joined.view))
             << '\n';
 }
 

@@ -63,10 +63,20 @@ void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field&
 }  // namespace
 
 void add_group_word(CLI::App& command, std::string& group) {
-  command.add_option("group", group, "The group's name")
-      ->required()
-      ->check(terminal::check_group_name)
-      ->type_name("GROUP");
+  CLI::Option* const word = command.add_option("group", group, "The group's name")
+                                ->required()
+                                ->check(terminal::check_group_name)
+                                ->type_name("GROUP");
+  add_group_flag(command, *word);
+}
+
+void add_group_flag(CLI::App& command, CLI::Option& word) {
+  command
+      .add_option_function<std::string>(
+          "--group", [&word](const std::string& name) { word.add_result(name); },
+          "Write --group=NAME in the place of a name that begins with '-'")
+      ->trigger_on_parse()
+      ->type_name("NAME");
 }
 
 void add_id_word(CLI::App& command, std::string& id) {

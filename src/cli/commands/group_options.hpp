@@ -29,6 +29,8 @@ struct ClientOptions {
 };
 
 void add_group_word(CLI::App& command, std::string& group);
+/// --group, which gives `word` a name that would be taken for a flag.
+void add_group_flag(CLI::App& command, CLI::Option& word);
 void add_id_word(CLI::App& command, std::string& id);
 /// GROUP, ID, --address, --ttl, --meta, --check… and those of the agent.
 void add_client_flags(CLI::App& command, ClientOptions& options);

@@ -10,6 +10,7 @@
 
 #include "base/phrases.hpp"
 #include "cli/commands/group_options.hpp"
+#include "cli/output/group_name.hpp"
 #include "cli/output/shard_text.hpp"
 #include "system/terminal/command_setup.hpp"
 
@@ -30,6 +31,7 @@ struct ShardCommandOptions {
   std::vector<std::string> rest;  // after "--"
   std::optional<std::uint32_t> shard;
   std::string wait;
+  std::string successor;
   bool lists_each = false;
   bool linearizable = false;
 };
@@ -78,9 +80,9 @@ terminal::Outcome<terminal::ExitCode> run_group_owner(ShardCommandOptions& optio
   const ShardMap::Shard& shard = map->shards[number];
   const ShardMap::Worker* const owner = find_worker(*map, shard.owner);
   if (owner == nullptr) {
-    return terminal::refused(what,
-                             fmt::format("shard {} of {} has no owner", number, options.group),
-                             "start or resume a worker");
+    return terminal::refused(
+        what, fmt::format("shard {} of {} has no owner", number, shown_group(options.group)),
+        "start or resume a worker");
   }
   if (options.agent.json) {
     terminal::print_json({{"group", map->group},
@@ -131,8 +133,9 @@ terminal::Outcome<void> await_lease_end(const ShardCommandOptions& options, cons
     }
     if (is_there && !*is_there) return {};
     if (is_late) {
-      return terminal::refused(what, options.id + " is still in " + options.group + " after --wait",
-                               "it goes when it releases its lease, or when that ends");
+      return terminal::refused(
+          what, options.id + " is still in " + shown_group(options.group) + " after --wait",
+          "it goes when it releases its lease, or when that ends");
     }
   }
 }
@@ -188,29 +191,35 @@ terminal::Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOpti
     }
     if (worker == nullptr || worker->shards == 0 || options.wait.empty()) return map;
     if (is_late) {
-      return terminal::refused(what,
-                               fmt::format("{} still has {} after --wait, and goes on draining",
-                                           options.id, counted(worker->shards, "shard")),
-                               "'rollcall group shards " + options.group + "' shows what is stuck");
+      return terminal::refused(
+          what,
+          fmt::format("{} still has {} after --wait, and goes on draining", options.id,
+                      counted(worker->shards, "shard")),
+          "to see what is stuck, run: rollcall group shards " + group_argument(options.group));
     }
   }
 }
 
 terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& options) {
   const std::string what = "group drain";
-  const auto answer =
-      ask(options.agent, what, api::drain_worker, {.path = {options.group, options.id}});
+  client::Parameters query;
+  if (!options.successor.empty()) query.emplace_back("to", options.successor);
+  const auto answer = ask(options.agent, what, api::drain_worker,
+                          {.path = {options.group, options.id}, .query = query});
   if (!answer) return std::unexpected(answer.error());
   const auto present_departure = [&]() -> terminal::Outcome<terminal::ExitCode> {
     if (const auto released = expect_release(options, what, answer->view); !released) {
       return std::unexpected(released.error());
     }
-    return present_line(options.agent, answer, options.id + " has left " + options.group);
+    return present_line(options.agent, answer,
+                        options.id + " has left " + shown_group(options.group));
   };
   if (answer->incarnation != 0 && options.wait.empty()) {
-    return present_line(options.agent, answer,
-                        options.id + " is asked to stop; it stays in " + options.group +
-                            " until it releases its lease, or that ends");
+    return present_line(
+        options.agent, answer,
+        options.id + " is asked to stop; it stays in " + shown_group(options.group) +
+            " until it releases its lease, or that ends" +
+            (options.successor.empty() ? "" : "; then " + options.successor + " leads"));
   }
   if (answer->incarnation != 0) {
     const auto ended = await_lease_end(options, what, answer->incarnation);
@@ -221,8 +230,8 @@ terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& optio
   const auto map = await_drained(options, what);
   if (!map) return std::unexpected(map.error());
   if (std::ranges::count(map->workers, WorkerState::active, &ShardMap::Worker::state) == 0) {
-    terminal::remark(
-        what, "no worker of " + options.group + " is active, so released shards have no owner");
+    terminal::remark(what, "no worker of " + shown_group(options.group) +
+                               " is active, so released shards have no owner");
   }
   const ShardMap::Worker* const worker = find_worker(*map, options.id);
   if (worker == nullptr) return present_departure();
@@ -235,7 +244,7 @@ terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& optio
   return present_line(options.agent, answer,
                       fmt::format("{} is {} and has {} of {}", options.id,
                                   worker->state == WorkerState::draining ? "draining" : "condemned",
-                                  counted(worker->shards, "shard"), options.group));
+                                  counted(worker->shards, "shard"), shown_group(options.group)));
 }
 
 terminal::Outcome<terminal::ExitCode> run_group_resume(ShardCommandOptions& options) {
@@ -252,7 +261,8 @@ terminal::Outcome<terminal::ExitCode> run_group_resume(ShardCommandOptions& opti
                                "it can join again after its lease has ended");
     }
   }
-  return present_line(options.agent, answer, options.id + " is active in " + options.group);
+  return present_line(options.agent, answer,
+                      options.id + " is active in " + shown_group(options.group));
 }
 
 CLI::Option* add_linearizable_flag(CLI::App& command, ShardCommandOptions& options) {
@@ -269,6 +279,7 @@ void add_shard_reads(CLI::App& family, terminal::Invocation& invocation) {
       shards.add_option("group", shown.group, "Default: list the groups with shards")
           ->check(terminal::check_group_name)
           ->type_name("GROUP");
+  add_group_flag(shards, *group);
   shards.add_flag("--each", shown.lists_each, "Show a row for each shard, with its fencing token")
       ->needs(group);
   add_linearizable_flag(shards, shown)->needs(group);
@@ -303,6 +314,11 @@ void add_group_shard_commands(CLI::App& family, terminal::Invocation& invocation
   terminal::add_duration(
       drain, "--wait", drained.wait,
       "Wait up to this long until it has released everything; exit with 1 otherwise");
+  drain
+      .add_option("--to", drained.successor,
+                  "The waiter that leads next; default: the one that has waited longest")
+      ->check(terminal::check_name)
+      ->type_name("ID");
   add_agent_flags(drain, drained.agent);
   drain.footer(
       "A holder is asked to stop, and its successor starts after its release or the end of its "

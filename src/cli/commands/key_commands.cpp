@@ -34,8 +34,26 @@ terminal::Outcome<terminal::ExitCode> create_token(const TokenOptions& options) 
   if (const std::string problem = agent::problem_with_scope(token); !problem.empty()) {
     return terminal::bad_usage("token create", problem);
   }
+  for (const auto* const list : {&options.prefixes, &options.read_prefixes}) {
+    for (const std::string& prefix : *list) {
+      if (prefix.find_first_of("*,") == std::string::npos) continue;
+      terminal::remark("token create",
+                       "the prefix '" + prefix + "' is plain text, not a pattern or a list");
+    }
+  }
   std::cout << secret << '\n' << agent::token_line(token) << '\n';
   return terminal::ExitCode::done;
+}
+
+/// The flag is not bound to the list, because CLI11 would read "[]" and "{}" as no prefix at all.
+void add_prefix_flag(CLI::App& command, const std::string& name, std::vector<std::string>& prefixes,
+                     const std::string& help) {
+  command.add_option(name)
+      ->description(help)
+      ->take_all()
+      ->check(terminal::check_group_name)
+      ->each([&prefixes](const std::string& prefix) { prefixes.push_back(prefix); })
+      ->type_name("PREFIX");
 }
 
 void add_token(CLI::App& program, terminal::Invocation& invocation) {
@@ -53,17 +71,11 @@ void add_token(CLI::App& program, terminal::Invocation& invocation) {
       .add_option("--name,--comment", options.name,
                   "Who has the token, as the agent's log shows it")
       ->type_name("TEXT");
-  create
-      .add_option("--prefix", options.prefixes,
+  add_prefix_flag(create, "--prefix", options.prefixes,
                   "Limit it to groups, locks, services, events and queries whose names begin with "
-                  "this (repeatable)")
-      ->check(terminal::check_group_name)
-      ->type_name("PREFIX");
-  create
-      .add_option("--read-prefix", options.read_prefixes,
-                  "Let a limited token also read the names that begin with this (repeatable)")
-      ->check(terminal::check_group_name)
-      ->type_name("PREFIX");
+                  "this (repeatable)");
+  add_prefix_flag(create, "--read-prefix", options.read_prefixes,
+                  "Let a limited token also read the names that begin with this (repeatable)");
   create.footer(
       "The first line is for the client: --token, ROLLCALL_TOKEN, or Authorization: Bearer TOKEN.\n"
       "The second is for the file that --token-file names; the token cannot be recovered from it.");

@@ -14,6 +14,7 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/install/machine_user.hpp"
+#include "cli/output/group_name.hpp"
 #include "daemon/agent/config/config_sources.hpp"
 #include "daemon/agent/lifecycle/rescue.hpp"
 #include "system/terminal/checks.hpp"
@@ -60,7 +61,7 @@ terminal::Outcome<terminal::ExitCode> show_backup(const BackupOptions& options) 
   terminal::Table table({{"GROUP"}, {"VIEW", terminal::Align::right}, {"LEADER"}, {"MEMBERS"}});
   const auto contents = api::answer_or_default<api::BackupContents>(*text);
   for (const api::Group& group : contents.groups) {
-    table.add({group.group, fmt::to_string(group.view), group.leader,
+    table.add({shown_group(group.group), fmt::to_string(group.view), group.leader,
                joined(group.members, ", ", &api::GroupMember::id)});
   }
   std::cout << table.text(terminal::stdout_colours());

@@ -191,6 +191,7 @@ terminal::Outcome<AgentReport> ask_agent(const AgentOptions& options) {
     report.facts.stuck_learners = log->stuck_learners;
     report.facts.cannot_apply = log->cannot_apply;
     report.facts.outdated_absent = log->outdated_absent;
+    report.facts.awaits_switch = log->registry_version == 6;
     report.facts.limits = log->limits;
     for (const api::LostLease& one : status->agreement.recent_losses) {
       const Duration age = std::chrono::system_clock::now() - one.time;

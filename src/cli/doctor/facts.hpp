@@ -130,6 +130,8 @@ struct AgentFacts {
   std::vector<std::string> stuck_learners = {};
   std::vector<std::string> cannot_apply = {};
   std::vector<std::string> outdated_absent = {};
+  /// Its members still write the commands of the previous release.
+  bool awaits_switch = false;
   std::vector<LimitUsage> limits = {};
   /// Zero if the agent does not say.
   std::chrono::nanoseconds election_timeout{};

@@ -233,6 +233,20 @@ Finding outdated_members(const Names& names, bool are_the_cluster) {
                                   : "upgrade them to the version of the others, or stop them"}}};
 }
 
+Finding unfinished_upgrade(const AgentFacts& agent) {
+  Names absent;
+  for (const MemberFacts& member : agent.members) {
+    if (!is_running(member) && member.version != agent.version) absent.push_back(member.name);
+  }
+  return {.check = "versions",
+          .verdict = Verdict::warning,
+          .text = "all run rollcall " + agent.version + ", but its new features wait for older " +
+                  "members that are down" +
+                  (absent.empty() ? "" : ": " + first_few(absent, "more")),
+          .advice = {{"upgrade and start them, or wait ten minutes; if one is gone for good",
+                      "rollcall force-leave NAME"}}};
+}
+
 Finding judge_versions(const AgentFacts& agent) {
   if (!agent.outdated_absent.empty()) {
     return outdated_members(agent.outdated_absent, agent.shut_out);
@@ -246,6 +260,7 @@ Finding judge_versions(const AgentFacts& agent) {
     if (!is_running(member)) continue;
     members[member.version.empty() ? "unknown" : member.version].push_back(member.name);
   }
+  if (members.size() <= 1 && agent.awaits_switch) return unfinished_upgrade(agent);
   if (members.size() <= 1) {
     return {.check = "versions", .text = "all run rollcall " + agent.version};
   }

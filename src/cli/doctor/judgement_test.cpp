@@ -336,6 +336,10 @@ TEST(DoctorJudgement, AdvisesGoingBackOnlyIfTheClusterHasSkippedARelease) {
   EXPECT_THAT(step(), HasSubstr("to the version of the others"));
   facts.agent->shut_out = true;
   EXPECT_THAT(step(), HasSubstr("install 0.4.0"));
+
+  facts = healthy();
+  facts.agent->awaits_switch = true;
+  EXPECT_THAT(step(), HasSubstr("upgrade and start them"));
 }
 
 TEST(DoctorJudgement, SaysWhoRunsWhichVersion) {

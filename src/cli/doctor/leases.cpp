@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "base/phrases.hpp"
+#include "cli/output/group_name.hpp"
 #include "system/terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
@@ -14,8 +15,8 @@ void judge_losses(const std::vector<LossFacts>& losses, std::vector<Finding>& fi
   for (const LossFacts& loss : losses) {
     const bool is_planned = loss.reason == "drained" || loss.reason == "removed";
     if (is_planned || loss.age > std::chrono::hours(1)) continue;
-    texts.push_back(loss.group + " (" + loss.reason + ", " + terminal::age_text(loss.age) +
-                    " ago)");
+    texts.push_back(shown_group(loss.group) + " (" + loss.reason + ", " +
+                    terminal::age_text(loss.age) + " ago)");
   }
   if (texts.empty()) return;
   findings.push_back({.check = "leases",

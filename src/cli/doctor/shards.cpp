@@ -7,6 +7,7 @@
 
 #include "base/phrases.hpp"
 #include "base/text.hpp"
+#include "cli/output/group_name.hpp"
 
 namespace rollcall::cli::doctor {
 namespace {
@@ -18,12 +19,12 @@ std::string unowned_text(const ShardFacts& group) {
   const char* why = "no active worker";
   if (group.draining == group.workers) why = "all workers are drained";
   if (group.workers == 0) why = "no workers";
-  return group.group + " (" + std::to_string(group.unowned) + " of " +
+  return shown_group(group.group) + " (" + std::to_string(group.unowned) + " of " +
          std::to_string(group.shards) + ", " + why + ")";
 }
 
 std::string stuck_text(const ShardFacts& group) {
-  return group.group + " (" +
+  return shown_group(group.group) + " (" +
          (group.condemned > 0
               ? counted(group.condemned, "condemned worker")
               : duration_text(std::chrono::floor<std::chrono::seconds>(group.stuck_for))) +

@@ -16,6 +16,7 @@
 #include "cli/client/local_agent.hpp"
 #include "cli/lead/group_lead_memory.hpp"
 #include "cli/lead/guarded_command.hpp"
+#include "cli/output/group_name.hpp"
 #include "cli/signal_queue.hpp"
 #include "client/agent_link.hpp"
 #include "client/lease/seat.hpp"
@@ -217,9 +218,10 @@ class Leading {
     return terminal::refused(
         place.what,
         place.id + " did not become " + (place.spec.limit > 1 ? "a holder" : "the leader") +
-            " of " + place.group + " within --wait",
-        names.empty() ? "'rollcall group members " + place.group + "' shows who leads"
-                      : "it is held by " + first_few(names));
+            " of " + shown_group(place.group) + " within --wait",
+        names.empty()
+            ? "to see who leads, run: rollcall group members " + group_argument(place.group)
+            : "it is held by " + first_few(names));
   }
 
   /// Empty if the agent is failing, because a read would then only delay the exit.
@@ -314,13 +316,13 @@ class Leading {
     if (LeaseClock::now() + plan_.grace >= deadline_) return lapse_text();
     const auto error = candidate_->error();
     if (error && error->code == ErrorCode::unknown_member) return error->message;
-    return plan_.place.id + " no longer leads " + plan_.place.group;
+    return plan_.place.id + " no longer leads " + shown_group(plan_.place.group);
   }
   [[nodiscard]] std::string lapse_text() const {
     const std::string why = lease::Seat::of(*candidate_)->note_lapse();
     const auto error = candidate_->error();
     if (why.empty() && error) return error->message;  // it was taken away first
-    return "the lease of " + plan_.place.id + " in " + plan_.place.group +
+    return "the lease of " + plan_.place.id + " in " + shown_group(plan_.place.group) +
            " could not be renewed in time" + (why.empty() ? "" : " (" + why + ")");
   }
 

@@ -85,9 +85,10 @@ terminal::Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   }
   if (const std::string memory = RunMemory::group_of(plan.place.group);
       !is_valid_group_name(memory)) {
-    return terminal::bad_usage("group lead",
-                               "--once-for needs a group '" + memory + "', whose name is too long",
-                               "give the group a shorter name");
+    return terminal::bad_usage(
+        "group lead", "--once-for needs a group '" + memory + "', whose name is too long",
+        "give the group a name of at most " +
+            std::to_string(group_name_bytes_max - last_run_suffix.size()) + " bytes");
   }
   return plan;
 }

@@ -8,6 +8,7 @@
 
 #include "base/phrases.hpp"
 #include "base/text.hpp"
+#include "cli/output/group_name.hpp"
 #include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -91,9 +92,10 @@ std::string groups_text(const std::vector<api::GroupSummary>& groups, WallTime n
       group.agent = group.token_name = "";
       group.held_since.reset();
     }
-    table.add({group.group, std::to_string(group.view), group.leader, std::to_string(group.members),
-               group.agent, group.token_name, time_since(group.held_since, now),
-               count_unless_zero(group.waiters), time_since(group.waiting_since, now),
+    table.add({shown_group(group.group), std::to_string(group.view), group.leader,
+               std::to_string(group.members), group.agent, group.token_name,
+               time_since(group.held_since, now), count_unless_zero(group.waiters),
+               time_since(group.waiting_since, now),
                terminal::Cell(group.problem, group.problem == "draining" ? terminal::Paint::yellow
                                                                          : terminal::Paint::red),
                group.ids.empty() ? "" : std::to_string(group.holds), joined(group.ids, ",")});

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/phrases.hpp"
+#include "cli/output/group_name.hpp"
 #include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -54,7 +55,7 @@ std::string advice_on_worker(const std::string& group, const ShardMap::Worker& w
   return fmt::format(
       "{0} has released nothing for {1}, and is condemned when its hand-over time is up. Restart "
       "it, or condemn it now: rollcall group remove {2} {0}\n",
-      worker.id, terminal::age_text(worker.stuck_for), group);
+      worker.id, terminal::age_text(worker.stuck_for), group_argument(group));
 }
 
 }  // namespace
@@ -89,7 +90,7 @@ std::string shard_groups_text(const api::ShardSummaries& list, terminal::Colours
                          {"STUCK", right},
                          {"MOVES", right}});
   for (const api::ShardSummary& one : list.groups) {
-    table.add({one.group, fmt::to_string(one.shards), red_unless_zero(one.unowned),
+    table.add({shown_group(one.group), fmt::to_string(one.shards), red_unless_zero(one.unowned),
                fmt::to_string(one.workers), red_unless_zero(one.condemned),
                fmt::to_string(one.asked), stuck_cell(one.asked, one.stuck_ms),
                fmt::to_string(one.moves)});

@@ -12,6 +12,7 @@ std::vector<rollcall::GroupMember> library_members(const std::vector<GroupMember
     if (const auto& check = one.check) {
       spec.check = {check->type, check->target, check->interval, check->timeout, check->misses};
     }
+    spec.ends_with_member = one.ends_with_member;
     list.push_back({std::move(spec), one.since, one.responsible, one.agent, one.token_name,
                     one.joined_at, one.held_since, one.draining});
   }
@@ -67,6 +68,7 @@ LazyList<GroupMember> shown_members(const std::vector<rollcall::GroupMember>& me
     item.joined_at = member.joined_at;
     item.held_since = member.held_since;
     item.draining = member.is_draining;
+    item.ends_with_member = spec.ends_with_member;
     item.check.reset();
     if (spec.check.type == CheckType::none) return;
     item.check = {.type = spec.check.type,

@@ -15,16 +15,6 @@
 /// registry, or null while that must not be shown.
 namespace rollcall::election {
 
-/// Whether the entry is known to take no turns. The libraries' candidates set `auto`. Any other
-/// member with a lease may be a candidate that uses HTTP, unless a library has made it.
-bool is_plain_member(const registry::Record& spec);
-
-/// Whether a request that names only the member's id must leave a turn of that member alone. An
-/// operator, whose cause is `removed`, must do so unless it is known to take no turns. With `left`,
-/// the request speaks for a client that has made its lease with a bare join.
-bool must_keep_turn(const registry::Group& group, const registry::Member& member,
-                    registry::Cause cause);
-
 /// The answer to a write or renewal that has succeeded. After a join, `name` has the incarnation
 /// that the join created, or 0.
 Position position_after(Action action, const registry::Registry* copy,
@@ -54,19 +44,13 @@ class Renewal {
   bool is_guess_ = false;
 };
 
+inline registry::Dismiss release_of(registry::MemberName name, const Request& request) {
+  using Reason = registry::Dismiss::Reason;
+  return {std::move(name), request.has_lapsed ? Reason::lapsed : Reason::released};
+}
+
 /// Whether the agent repeats a failed release by itself, because its caller may exit.
 bool is_release_repeated(ErrorCode failure);
-
-/// If this join has no ttl and names an entry that a candidate has made, gives it the entry's ttl,
-/// and those of the candidate's own keys for which the meta has room. Without a lease, the entry
-/// would outlive its candidate.
-void keep_lease(registry::Join& join, const registry::Registry& copy);
-
-/// Whether this join would renew a lease that is drained.
-bool would_renew_drained(const registry::Join& join, const registry::Registry& copy);
-
-/// The leases that this view drains, if it is one of the group of those marks.
-std::vector<registry::MemberName> drained_by(const registry::ViewDelta& change);
 
 /// The ids for which a change may be news, or nothing if that may be any. So a hand-over costs the
 /// same however many wait. `group` is as right after the change.

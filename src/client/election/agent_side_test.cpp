@@ -4,89 +4,23 @@
 
 #include <gtest/gtest.h>
 
-#include "base/leading.hpp"
 #include "base/prng.hpp"
 #include "base/samples.hpp"
 #include "client/election/position.hpp"
-#include "protocol/registry/limits.hpp"
 
 namespace rollcall::election {
 namespace {
 
 using namespace std::chrono_literals;
 
-class KeptLeaseTest : public testing::Test {
+class RenewalTest : public testing::Test {
  protected:
-  /// Returns the entry after this join.
-  registry::MemberSpec join(Duration ttl, registry::Meta meta) {
-    registry::Join command{"web", {.id = "a", .ttl = ttl, .meta = std::move(meta)}};
-    keep_lease(command, registry_);
-    const ByteVector bytes = registry::encode(registry::Command{{}, command});
-    EXPECT_TRUE(registry_.apply({1, registry_.index() + 1, bytes}).has_value());
-    return registry_.find("web")->leader()->spec.decode();
+  void SetUp() override {
+    const registry::Join join{"web", {.id = "a", .ttl = 2s}};
+    ASSERT_TRUE(registry_.apply({1, 1, registry::encode({{}, join})}).has_value());
   }
 
-  static registry::Meta meta_with(std::size_t keys, std::size_t value_bytes = 0) {
-    registry::Meta meta;
-    for (std::size_t i = 0; i < keys; ++i) {
-      meta.push_back({"key-" + std::to_string(100 + i), std::string(value_bytes, 'v')});
-    }
-    return meta;
-  }
-
-  registry::MetaEntry mark_{std::string(claim_meta_key), ""};
   registry::Registry registry_{LifeId{1, 1}};
-};
-
-TEST_F(KeptLeaseTest, StaysWithACandidateThroughEveryChangeOfItsMeta) {
-  join(2s, {{"auto", "off"}, mark_, {"state", "cold"}});
-
-  join({}, {{"build", "7"}});
-  const registry::MemberSpec entry = join({}, {{"state", "warm"}});
-
-  EXPECT_EQ(entry.ttl, 2s);
-  EXPECT_EQ(entry.meta, (registry::Meta{{"auto", "off"}, mark_, {"state", "warm"}}));
-}
-
-TEST_F(KeptLeaseTest, StaysIfTheMetaIsFull) {
-  join(2s, {mark_});
-  const registry::Meta full = meta_with(registry::meta_entries_max);
-
-  const registry::MemberSpec entry = join({}, full);
-
-  EXPECT_EQ(entry.ttl, 2s);
-  EXPECT_EQ(entry.meta, full);
-}
-
-TEST_F(KeptLeaseTest, StaysAfterAMetaThatHadNoRoomForTheClaim) {
-  join(2s, {mark_});
-
-  for (const registry::Meta& full : {meta_with(registry::meta_entries_max), meta_with(4, 1015)}) {
-    join({}, full);
-    join({}, {{"state", "warm"}});
-
-    EXPECT_EQ(join({}, {{"state", "hot"}}).ttl, 2s);
-  }
-}
-
-TEST_F(KeptLeaseTest, StaysIfTheMetaHasRoomForTheClaimAlone) {
-  join(2s, {{"auto", "off"}, mark_});
-
-  join({}, meta_with(registry::meta_entries_max - 1));
-
-  EXPECT_EQ(join({}, {}).ttl, 2s);
-}
-
-TEST_F(KeptLeaseTest, IsNotKeptForAPlainMemberOrAgainstAGivenTtl) {
-  join(2s, {mark_});
-
-  EXPECT_EQ(join(5s, {}).ttl, 5s);
-  EXPECT_EQ(join({}, {}).ttl, Duration::zero());
-}
-
-class RenewalTest : public KeptLeaseTest {
- protected:
-  void SetUp() override { join(2s, {}); }
 };
 
 TEST_F(RenewalTest, NamesTheIncarnationThatTheCopyHas) {

@@ -18,7 +18,7 @@ namespace rollcall::election {
 struct Call {
   Request request = {};
   std::string group = {};
-  /// Only a join has more than the id.
+  /// A join has all of it, set_meta the id and the meta, and the others only the id.
   GroupMemberSpec member = {};
   /// For a join or a read: a random text by which the candidate recognises its own entry.
   std::string claim = {};

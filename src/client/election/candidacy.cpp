@@ -79,6 +79,16 @@ Duration Candidacy::overtime(Duration timeout) const {
                                                std::chrono::seconds(1)));
 }
 
+std::expected<Call, Error> Candidacy::meta_call(Meta meta, Instant now) {
+  if (take_token(now) == 0) {
+    return std::unexpected(Error{ErrorCode::unknown_member,
+                                 options_.id + " has no lease in " + options_.group + " any more"});
+  }
+  return Call{.request = {.action = Action::set_meta, .incarnation = election_.incarnation()},
+              .group = options_.group,
+              .member = {.id = options_.id, .meta = std::move(meta)}};
+}
+
 std::optional<Error> Candidacy::final_error(Instant now) const {
   if (is_resigning_) return Error{ErrorCode::closed, options_.id + " has left " + options_.group};
   const auto& error = election_.error();
@@ -127,7 +137,7 @@ std::optional<Call> Candidacy::take_call(Lane lane, Instant now) {
     call.member = {.id = options_.id,
                    .address = options_.address,
                    .ttl = options_.ttl,
-                   .meta = options_.meta,
+                   .meta = meta_,
                    .check = options_.check,
                    .ends_with_member = options_.ends_with_member,
                    .limit = options_.limit,

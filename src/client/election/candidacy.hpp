@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "client/election/calls.hpp"
 #include "client/election/election.hpp"
@@ -19,6 +21,8 @@ namespace rollcall::election {
 /// Threads: none; the caller serialises calls. options() never changes.
 class Candidacy {
  public:
+  using Meta = decltype(CandidateOptions::meta);
+
   /// What a Dispatcher has to do for the candidate.
   struct Agenda {
     Instant request_at = never;
@@ -68,6 +72,10 @@ class Candidacy {
   /// a quarter of the timeout. Otherwise the turn at an overloaded lock always reaches a waiter
   /// that has just given up, because all leave in the order in which they came.
   [[nodiscard]] Duration overtime(Duration timeout) const;
+  /// The call that changes the entry's meta. Errors: unknown_member, without a token.
+  std::expected<Call, Error> meta_call(Meta meta, Instant now);
+  /// That call has succeeded, so later joins have this meta too.
+  void keep_meta(Meta meta) { meta_ = std::move(meta); }
   /// An error that waiting does not help against.
   [[nodiscard]] std::optional<Error> final_error(Instant now) const;
 
@@ -82,6 +90,7 @@ class Candidacy {
   [[nodiscard]] Lane next_lane() const;
 
   CandidateOptions options_;
+  Meta meta_ = options_.meta;
   std::string claim_;
   Election election_;
   ShardLedger ledger_{election_, options_};

@@ -34,7 +34,8 @@ std::size_t encoded_bytes(const Call& call) {
   constexpr std::size_t shard_bytes = 48;
   std::size_t text = call.member.address.size() + call.member.check.target.size();
   for (const auto& [key, value] : call.member.meta) text += key.size() + value.size() + 1;
-  return fixed_bytes + call.group.size() + call.member.id.size() + call.claim.size() +
+  // A name has no control characters, so its escapes at most double it.
+  return fixed_bytes + 2 * call.group.size() + call.member.id.size() + call.claim.size() +
          escape_bytes * text + shard_bytes * call.request.shards.size();
 }
 

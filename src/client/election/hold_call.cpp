@@ -7,11 +7,9 @@
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
-#include "client/election/agent_side.hpp"
 #include "client/election/mutants.hpp"
 #include "client/election/position.hpp"
 #include "protocol/registry/limits.hpp"
-#include "protocol/registry/marks.hpp"
 
 namespace rollcall::election {
 namespace {
@@ -111,6 +109,8 @@ HoldCall::Step HoldCall::on_answer(const Answer& answer, const registry::Registr
     case Action::drain:
       // A write that fails must not cost the lease. The answer then still lists those grants.
       return after_renewal(copy);
+    case Action::set_meta:
+      break;
   }
   return std::unexpected(answer.error());
 }
@@ -154,7 +154,7 @@ HoldCall::Step HoldCall::after_renewal(const registry::Registry* copy) {
     if (copy == nullptr) return copy_not_shown();
   }
   const registry::Member* const entry = copy->find_member(name());
-  if (entry == nullptr || registry::is_drained(*copy, request_.group, *entry)) {
+  if (entry == nullptr || entry->state.is_drained) {
     return after_refusal(copy);
   }
   ticket_.view = group->number();
@@ -167,11 +167,9 @@ HoldCall::Step HoldCall::after_renewal(const registry::Registry* copy) {
 HoldCall::Step HoldCall::tell_place(const registry::Registry& copy, const registry::Member& entry) {
   const registry::Group& group = *copy.find(request_.group);
   if (!group.is_holder(entry)) {
-    Position position = position_after(Action::renew, &copy, name());
     ticket_.token = 0;
     Holding waiting = holding({});
-    waiting.leader = std::move(position.leader);
-    waiting.is_leader_plain = position.is_leader_plain;
+    waiting.leader = group.leader()->spec.id();
     return waiting;
   }
   if (ticket_.token == 0 || is_mutant(HoldMutant::picks_token_again)) {
@@ -208,7 +206,7 @@ HoldCall::Step HoldCall::after_refusal(const registry::Registry* copy) {
     return ending(HoldEnd::Reason::lost,
                   " did not release its shards in time, or was removed from " + group);
   }
-  if (is_own && registry::is_drained(*copy, group, *entry)) {
+  if (is_own && entry->state.is_drained) {
     return ending(HoldEnd::Reason::drained, " was drained from " + group);
   }
   if (is_refused_ && !has_read_ && (copy == nullptr || is_own)) return call(Action::read);

@@ -6,7 +6,6 @@
 
 #include "base/samples.hpp"
 #include "client/election/agent_side.hpp"
-#include "protocol/registry/marks.hpp"
 
 /// The paths that a running cluster seldom takes. tests/simulation/hold_test.cpp has the others.
 namespace rollcall::election {
@@ -155,7 +154,7 @@ TEST_F(HoldCallTest, CatchesUpToSayWhyItWasRefusedButEndsInAnyCase) {
 
   EXPECT_EQ(reason_of(unexplained.on_answer(failure(ErrorCode::timeout), &copy_)),
             HoldEnd::Reason::lost);
-  apply(registry::mark(registry::MarkKind::drain, {group, id_, 1}, {}));
+  apply(registry::Drain{{group, id_, 1}});
   EXPECT_EQ(reason_of(drained.on_answer(Position(), &copy_)), HoldEnd::Reason::drained);
 }
 
@@ -163,7 +162,7 @@ TEST_F(HoldCallTest, GivesNoGrantToAWaiterThatWasDrainedAfterItsRenewal) {
   join();
   HoldCall call = call_with({.incarnation = 1, .view = 1, .token = 0, .ttl = 10s});
   call.start(&copy_);
-  apply(registry::mark(registry::MarkKind::drain, {group, id_, 1}, {}));
+  apply(registry::Drain{{group, id_, 1}});
 
   EXPECT_EQ(reason_of(call.on_answer(Position(), &copy_)), HoldEnd::Reason::drained);
 }

@@ -42,7 +42,6 @@ struct Holding {
   std::vector<HeldShard> grants = {};
   /// For a waiter, as in Position.
   std::string leader = {};
-  bool is_leader_plain = false;
 };
 
 /// The hold is over for good.

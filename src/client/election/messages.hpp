@@ -21,12 +21,14 @@ enum class Action : std::uint8_t {
   release,
   // For a worker with shards; see ShardLedger.
   hand_over,
-  drain
+  drain,
+  // The program asks for this one itself.
+  set_meta
 };
 
 struct Request {
   Action action = Action::read;
-  /// For a renewal or a release.
+  /// For all but a read and a join.
   std::uint64_t incarnation = 0;
   /// For a hand-over: the shards that the worker has released.
   std::vector<HeldShard> shards = {};
@@ -58,8 +60,6 @@ struct Position {
   std::vector<HeldShard> shards = {};
   /// It gets no more shards. Without shards, it should stop, and its lease is not renewed any more.
   bool is_draining = false;
-  /// After a join or a renewal: the leader is known not to be a candidate, so it takes no turn.
-  bool is_leader_plain = false;
 };
 
 /// Error::field of a renewal that is refused because the lease is drained.

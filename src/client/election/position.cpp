@@ -2,11 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/election/position.hpp"
 
-#include <algorithm>
-
-#include "base/leading.hpp"
-#include "protocol/registry/marks.hpp"
-
 namespace rollcall::election {
 
 Position position_in(const registry::Registry& registry, const registry::MemberName& name) {
@@ -20,7 +15,7 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
                     .leader = leader == nullptr ? "" : std::string(leader->spec.id()),
                     .is_renumbered = group->cause() == registry::Cause::renumbered};
   if (member == nullptr) return position;
-  position.is_draining = registry::is_drained(registry, name.group, *member);
+  position.is_draining = member->state.is_drained;
   if (group->shards() == nullptr) return position;
   const registry::ShardTable::Worker& worker = group->shards()->workers().at(member->standing);
   position.is_draining = worker.state != registry::WorkerState::active;
@@ -38,18 +33,14 @@ bool is_news(const Position& before, const Position& after) {
          before.shards != after.shards;
 }
 
+/// Before version 7, a later join may have replaced the claim, and the switch empties it.
 Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,
-                   std::string_view claim, std::span<const registry::History> older) {
+                   std::string_view claim) {
   const registry::Member* const member = registry.find_member(name);
-  if (member == nullptr) return Creator::unknown;
-  const auto deltas = registry.deltas_since(name.group, member->since - 1, 1, older);
-  if (!deltas || deltas->empty()) return Creator::unknown;
-  for (const registry::Member& joined : deltas->front().joined) {
-    const auto claimed = joined.spec.meta(claim_meta_key);
-    if (joined.spec.id() != name.id || !claimed) continue;
-    return *claimed == claim ? Creator::self : Creator::other;
-  }
-  return Creator::unknown;
+  if (member == nullptr || !registry.has_version_7()) return Creator::unknown;
+  const std::string_view stored = member->spec.claim().value_or("");
+  if (stored.empty() || claim.empty()) return Creator::unknown;
+  return stored == claim ? Creator::self : Creator::other;
 }
 
 }  // namespace rollcall::election

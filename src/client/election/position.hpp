@@ -17,9 +17,8 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
 /// a release wakes only the next in line.
 bool is_news(const Position& before, const Position& after);
 
-/// Whether a join with this claim in its meta (claim_meta_key) created the member. Only the history
-/// can tell, because a later join with the same id overwrites the meta.
+/// Whether a join with this claim created the member.
 Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,
-                   std::string_view claim, std::span<const registry::History> older = {});
+                   std::string_view claim);
 
 }  // namespace rollcall::election

@@ -4,9 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include "base/leading.hpp"
-#include "client/election/agent_side.hpp"
-
 namespace rollcall::election {
 namespace {
 
@@ -19,7 +16,7 @@ class PositionTest : public testing::Test {
   }
   void join(const std::string& id, const std::string& claim = "") {
     registry::MemberSpec spec{.id = id};
-    if (!claim.empty()) spec.meta = {{std::string(claim_meta_key), claim}};
+    if (!claim.empty()) spec.claim = claim;
     apply(registry::Join{"jobs", spec});
   }
   [[nodiscard]] Position position(const std::string& id, std::uint64_t incarnation = 0) const {
@@ -44,23 +41,6 @@ TEST_F(PositionTest, NamesTheViewTheIncarnationAndTheLeader) {
   EXPECT_EQ(position("c").leader, "a");
 }
 
-TEST_F(PositionTest, SaysWhetherTheLeaderIsKnownToBeAPlainMember) {
-  const auto is_plain = [this](Duration ttl, registry::Meta meta) {
-    apply(registry::Join{"jobs", {.id = "a", .ttl = ttl, .meta = std::move(meta)}});
-    EXPECT_FALSE(position_after(Action::renew, &registry_, {"jobs", "a", 1}).is_leader_plain);
-    return position_after(Action::renew, &registry_, {"jobs", "b", 2}).is_leader_plain;
-  };
-  const registry::MetaEntry mark{std::string(claim_meta_key), ""};
-  constexpr std::chrono::seconds ttl(10);
-  join("a");
-  join("b");
-
-  EXPECT_TRUE(is_plain(ttl, {mark})) << "member_of";
-  EXPECT_TRUE(is_plain({}, {})) << "join_group";
-  EXPECT_FALSE(is_plain(ttl, {{"auto", "off"}, mark})) << "lead";
-  EXPECT_FALSE(is_plain(ttl, {})) << "perhaps a candidate that uses HTTP";
-}
-
 TEST_F(PositionTest, IsEmptyWithoutTheGroupOrTheIncarnation) {
   EXPECT_EQ(position("a").view, 0U);
 
@@ -70,9 +50,8 @@ TEST_F(PositionTest, IsEmptyWithoutTheGroupOrTheIncarnation) {
   EXPECT_FALSE(position("a", 2).leads);
 }
 
-TEST_F(PositionTest, KnowsTheCreatorAfterAnotherJoinHasOverwrittenTheClaim) {
+TEST_F(PositionTest, KnowsTheCreatorByItsClaim) {
   join("a", "first");
-  join("a", "second");
 
   EXPECT_EQ(creator("first"), Creator::self);
   EXPECT_EQ(creator("second"), Creator::other);
@@ -80,19 +59,18 @@ TEST_F(PositionTest, KnowsTheCreatorAfterAnotherJoinHasOverwrittenTheClaim) {
 
 TEST_F(PositionTest, KnowsNoCreatorOfAnEntryWithoutAClaim) {
   join("a");
-  join("a", "second");
 
   EXPECT_EQ(creator("second"), Creator::unknown);
 }
 
-TEST_F(PositionTest, ShowsARecoveryWhichErasesTheCreator) {
+TEST_F(PositionTest, ShowsARecoveryAndStillKnowsTheCreator) {
   join("a", "first");
 
   apply(registry::Renumber{.log = {2, 2}});
 
   EXPECT_TRUE(position("a").is_renumbered);
   EXPECT_EQ(position("a").incarnation, position("a").view);
-  EXPECT_EQ(creator("first"), Creator::unknown);
+  EXPECT_EQ(creator("first"), Creator::self);
 }
 
 }  // namespace

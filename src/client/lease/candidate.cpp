@@ -103,6 +103,23 @@ std::optional<Error> Candidate::error() const {
   return seat->error();
 }
 
+lease::Scheduler::MetaSetter lease::Scheduler::meta_setter(const Candidate& candidate) {
+  return [scheduler = candidate.impl_->scheduler,
+          seat = candidate.impl_->seat](const Candidate::Meta& meta) -> std::expected<void, Error> {
+    auto call = seat->meta_call(meta);
+    if (!call) return std::unexpected(std::move(call).error());
+    const auto answer = scheduler->ask(*call, Groups::default_timeout);
+    if (!answer) return std::unexpected(answer.error());
+    seat->keep_meta(std::move(call->member.meta));
+    return {};
+  };
+}
+
+std::expected<void, Error> Candidate::set_meta(const Meta& meta) const {
+  if (lease::Seat::of(*this) == nullptr) return std::unexpected(lease::Seat::why_missing(*this));
+  return io::or_error([&] { return lease::Scheduler::meta_setter(*this)(meta); });
+}
+
 void Candidate::resign() {
   if (lease::Seat::of(*this) != nullptr) impl_->scheduler->resign(impl_->seat);
 }

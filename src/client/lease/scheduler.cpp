@@ -4,9 +4,12 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <future>
 #include <utility>
 
+#include "system/io/process/always_answered.hpp"
 #include "system/io/process/exceptions.hpp"
+#include "system/io/process/member_thread.hpp"
 
 namespace rollcall::lease {
 namespace {
@@ -40,6 +43,21 @@ void Scheduler::wake(const SeatPtr& seat) {
     dispatcher_.update(key, lease_now());
     dispatch();
   });
+}
+
+election::Answer Scheduler::ask(Call call, Duration timeout) {
+  if (io::is_member_thread) {
+    return std::unexpected(
+        Error{ErrorCode::not_allowed, "this call would block the protocol's own thread"});
+  }
+  const auto promise = std::make_shared<std::promise<election::Answer>>();
+  auto future = promise->get_future();
+  loop_.post([this, batch = Batch{.calls = {std::move(call)}, .timeout = timeout},
+              done = io::always_answered<election::Answer>(
+                  [promise](election::Answer answer) { promise->set_value(std::move(answer)); })] {
+    backend_.send(Lane::claims, batch, [done](const Answers& answers) { done(answers.front()); });
+  });
+  return future.get();
 }
 
 void Scheduler::renew_all() {

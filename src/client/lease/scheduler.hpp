@@ -25,9 +25,15 @@ class Scheduler {
                                                const CandidateOptions& options,
                                                Candidate::OnChange on_change);
 
+  /// Candidate::set_meta() as a function, which may outlive the candidate.
+  using MetaSetter = std::function<std::expected<void, Error>(const Candidate::Meta&)>;
+  static MetaSetter meta_setter(const Candidate& candidate);
+
   void resign(const std::shared_ptr<Seat>& seat);
   /// The program has given the seat something to send.
   void wake(const std::shared_ptr<Seat>& seat);
+  /// Sends one call beside those of the dispatcher, and waits for its answer.
+  election::Answer ask(Call call, Duration timeout);
   /// Renews all leases now, for example to name a new witness.
   void renew_all();
   /// Ends all joins and renewals. Releases go on.

@@ -39,18 +39,6 @@ std::atomic<std::uint64_t> last_seat_key = 0;
 /// A process hears of a missing witness once, however many leases it takes.
 std::atomic<bool> has_warned_of_witness = false;
 
-/// Also once in a process, because each use of a lock has a new seat.
-std::atomic<bool> has_warned_of_plain_leader = false;
-
-/// Empty unless the candidate waits behind a member that will never give up its place.
-std::string plain_leader_warning(const CandidateOptions& options, const election::Position& seen) {
-  if (!options.needs_turn || !seen.is_leader_plain) return {};
-  if (has_warned_of_plain_leader.exchange(true)) return {};
-  return options.id + " cannot lead " + options.group + " while " + seen.leader +
-         " is first in it: that is a plain member, which takes no turn; use one group for "
-         "member_of or join_group, and another for lead or lock";
-}
-
 }  // namespace
 
 std::optional<Error> Seat::check(const CandidateOptions& options) {
@@ -170,6 +158,23 @@ Duration Seat::overtime(Duration timeout) const {
   return candidacy_.overtime(timeout);
 }
 
+std::expected<Call, Error> Seat::meta_call(election::Candidacy::Meta meta) {
+  if (options().needs_turn) meta.try_emplace(std::string(auto_meta_key), auto_meta_off);
+  registry::Meta entries;
+  for (const auto& [key, value] : meta) entries.push_back({key, value});
+  if (const auto problem = registry::problem_with(entries)) {
+    return std::unexpected(
+        invalid_option(problem->field, "allowed: " + std::string(problem->allowed)));
+  }
+  const std::scoped_lock lock(mutex_);
+  return candidacy_.meta_call(std::move(meta), lease_now());
+}
+
+void Seat::keep_meta(election::Candidacy::Meta meta) {
+  const std::scoped_lock lock(mutex_);
+  candidacy_.keep_meta(std::move(meta));
+}
+
 bool Seat::resign() {
   const std::lock_guard lock(mutex_);
   if (election_.has_resigned()) return false;
@@ -286,9 +291,6 @@ void Seat::publish(Instant now) {
       warnings_.push_back("if this process dies, its leases last until their TTL: " +
                           status.why_unwatched);
     }
-  }
-  if (auto text = plain_leader_warning(options(), election_.position()); !text.empty()) {
-    warnings_.push_back(std::move(text));
   }
   has_new_token_ = has_new_token_ || token != before;
   published_deadline_ = deadline;

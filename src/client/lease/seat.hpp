@@ -68,6 +68,9 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   /// As Election::on_lapse().
   std::string note_lapse();
   [[nodiscard]] Duration overtime(Duration timeout) const;
+  /// As in Candidacy. Errors: also invalid_option.
+  std::expected<Call, Error> meta_call(election::Candidacy::Meta meta);
+  void keep_meta(election::Candidacy::Meta meta);
   /// False if it had resigned before, or has to wait for jobs. The leadership ends in any case.
   bool resign();
   /// Around a job under a guard. end_job() returns whether resign() has waited for it.

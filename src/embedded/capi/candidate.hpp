@@ -4,6 +4,7 @@
 
 #include "client/api/types/checks.hpp"
 #include "client/lease/guard.hpp"
+#include "client/lease/scheduler.hpp"
 #include "client/lease/seat.hpp"
 #include "client/lease/turns.hpp"
 #include "embedded/capi/results.hpp"
@@ -125,6 +126,17 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
     std::erase_if(guards_, [](const auto& one) { return one.expired(); });
     guards_.push_back(guard);
     return guard;
+  }
+
+  /// Waits without the lock.
+  void set_meta(const rollcall::Candidate::Meta& meta) const {
+    Lock lock = locked();
+    if (is_closed()) {
+      throw rollcall::capi::Refusal({rollcall::ErrorCode::closed, "the candidate is closed"});
+    }
+    const auto set = rollcall::lease::Scheduler::meta_setter(*candidate_);
+    lock.unlock();
+    rollcall::capi::value_of(set(meta));
   }
 
   void resign() {

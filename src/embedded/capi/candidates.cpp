@@ -12,6 +12,11 @@ struct rollcall_guard {
 
 namespace rollcall::capi {
 
+struct MetaDetails {
+  Candidate::Meta meta = {};
+};
+BOOST_DESCRIBE_STRUCT(MetaDetails, (), (meta));
+
 extern "C" {
 
 rollcall_error* rollcall_lead(rollcall_handle* handle, const char* group, const char* id,
@@ -69,6 +74,11 @@ rollcall_error* rollcall_poller_add_candidate(rollcall_poller* poller,
     own(candidate, "candidate").note_shown();
     candidate->add_to(own(poller, "poller"), awaited);
   });
+}
+
+rollcall_error* rollcall_candidate_set_meta(rollcall_candidate* candidate, const char* details) {
+  return guarded(
+      [&] { own(candidate, "candidate").set_meta(details_of<MetaDetails>(details).meta); });
 }
 
 void rollcall_candidate_resign(rollcall_candidate* candidate) {

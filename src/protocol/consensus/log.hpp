@@ -156,6 +156,8 @@ struct LogStatus {
   std::vector<std::string> cannot_apply = {};
   /// The running members that are refused, because their release is too old.
   std::vector<std::string> outdated_absent = {};
+  /// Of the commands that members write; 0 until this member has caught up.
+  std::uint32_t registry_version = 0;
 };
 
 /// One member of the cluster, as this member's failure detector knows it.
@@ -187,6 +189,8 @@ struct Peer {
   bool is_preferred = false;
   /// Its registry has stopped, while its Raft may go on.
   bool cannot_apply = false;
+  /// It can apply that version of the registry's commands, which release 0.4 cannot.
+  bool knows_version_7 = true;
   /// It leads the cluster only if no other member can (`vote: never`).
   bool avoids_leading = false;
   /// Its disk refuses writes, so it is the last choice for a vote.

@@ -39,6 +39,13 @@ enum class LeaseMutant : std::uint8_t {
   restart_is_failure,   // a member that leaves takes its leases along
 };
 
+/// A switch that comes too early (tests/simulation/switch_swarm_test.hpp).
+enum class VersionMutant : std::uint8_t {
+  none,
+  switches_beside_old_member,  // although a member of the previous release runs
+  forgets_absent_member,       // although one has only just stopped
+};
+
 /// Mistakes that are safe, but stop the work while a fault lasts
 /// (tests/simulation/sick_voters_test.hpp).
 enum class LivenessMutant : std::uint8_t {

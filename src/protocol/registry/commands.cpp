@@ -3,134 +3,29 @@
 #include "protocol/registry/commands.hpp"
 
 #include <algorithm>
-#include <type_traits>
 
 #include "base/check.hpp"
-#include "base/leading.hpp"
-#include "protocol/registry/command_head.hpp"
-#include "protocol/registry/frozen_commands.hpp"
+#include "protocol/registry/command_codec.hpp"
+#include "protocol/registry/frozen/marks.hpp"
+#include "protocol/registry/frozen/old_commands.hpp"
 #include "protocol/registry/limits.hpp"
-#include "protocol/registry/marks.hpp"
 #include "protocol/registry/member_codec.hpp"
 
 namespace rollcall::registry {
 namespace {
 
-void write_fields(Writer& out, const Join& join, std::uint8_t version) {
-  out.text(join.group);
-  if (version >= 5) write(out, join.terms);
-  write(out, join.member);
-}
-void write_fields(Writer& out, const Leave& leave) {
-  out.text(leave.group);
-  out.text(leave.id);
-  out.life(leave.life);
-}
-void write_fields(Writer& out, const Evict& evict) {
-  out.choice(evict.cause);
-  out.count(evict.leases.size());
-  for (const LeaseName& lease : evict.leases) {
-    out.text(lease.group);
-    out.text(lease.id);
-    out.word(lease.granted);
-  }
-}
-void write_fields(Writer& out, const ChangeCluster& change) {
-  out.count(change.removed.size());
-  for (const ClusterRemoval& removal : change.removed) {
-    out.text(removal.id);
-    out.life(removal.life);
-    out.choice(removal.cause);
-  }
-  out.count(change.joined.size());
-  for (const MemberSpec& spec : change.joined) write(out, spec);
-  if (!change.leader.empty()) out.text(change.leader);
-}
-void write_fields(Writer& out, const Renumber& renumber) {
-  out.word(renumber.floor);
-  out.life_id(renumber.log);
-  out.flag(renumber.is_led);
-}
-void write_fields(Writer& out, const ReleaseShards& release) {
-  out.text(release.group);
-  out.text(release.id);
-  out.count(release.grants.size());
-  for (const Grant& grant : release.grants) {
-    out.word(grant.shard);
-    out.word(grant.token);
-  }
-}
-void write_fields(Writer& out, const SetWorker& change) {
-  out.text(change.worker.group);
-  out.text(change.worker.id);
-  out.word(change.worker.incarnation);
-  out.choice(change.state);
-}
-void write_fields(Writer& out, const Rebalance& rebalance) {
-  out.text(rebalance.group);
-}
+/// The bytes of the version, the kind and the request.
+constexpr std::size_t time_offset = 34;
 
-/// Version 7 has only this form.
-bool is_first_command(const Command& command) {
-  const auto* const renumber = std::get_if<Renumber>(&command.action);
-  return renumber != nullptr && renumber->log.is_nobody();
-}
-
-std::uint8_t version_of(const Command& command) {
-  if (is_first_command(command)) return 7;
-  if (begins_version_6(command)) return 6;
-  if (needs_version_5(command.action)) return 5;
-  if (const auto* const renumber = std::get_if<Renumber>(&command.action)) {
-    return renumber->keeps_holders ? 3 : 2;
-  }
-  const auto* const change = std::get_if<ChangeCluster>(&command.action);
-  if (!command.is_narrow && (change != nullptr || kind_of(command) == Kind::join)) return 4;
-  return change != nullptr && !change->leader.empty() ? 3 : 1;
-}
-
-bool has_version(Kind kind, std::uint8_t version) {
-  return version == 7 ? kind == Kind::renumber : frozen::has_version(kind, version);
-}
-
-Command read_first_command(Reader& in) {
-  in.require(in.choice(Kind::rebalance) == Kind::renumber);
-  const RequestId request = read_request(in);
-  Renumber renumber;
-  renumber.floor = in.word<std::uint64_t>();
-  renumber.log = in.life_id();
-  renumber.is_led = in.flag();
-  in.require(renumber.floor <= renumber_floor_max && renumber.log.is_nobody());
-  return {.request = request, .action = renumber};
+void read_present_command(Reader& in, Command& command) {
+  const Kind kind = in.choice(last_kind);
+  command.request = read_request(in);
+  command.time = read_time(in);
+  command.is_old = command.is_narrow = command.keeps_old_placement = false;
+  read_action(in, kind, command.action);
 }
 
 }  // namespace
-
-bool needs_version_5(std::string_view group, const Terms& terms) {
-  return !terms.is_plain() || group.contains('/') || group.contains(':');
-}
-
-bool needs_version_5(const Action& action) {
-  if (const auto* const join = std::get_if<Join>(&action)) {
-    return needs_version_5(join->group, join->terms);
-  }
-  if (const auto* const leave = std::get_if<Leave>(&action)) return needs_version_5(leave->group);
-  if (const auto* const evict = std::get_if<Evict>(&action)) {
-    return std::ranges::any_of(evict->leases,
-                               [](const LeaseName& one) { return needs_version_5(one.group); });
-  }
-  return static_cast<Kind>(action.index()) > Kind::renumber;
-}
-
-std::string_view claim_of(const Join& join) {
-  const auto entry = std::ranges::find(join.member.meta, claim_meta_key, &MetaEntry::key);
-  return entry == join.member.meta.end() ? std::string_view() : entry->value;
-}
-
-bool wants_version_6(const Action& action) {
-  const auto* const join = std::get_if<Join>(&action);
-  if (join == nullptr) return std::holds_alternative<ReleaseShards>(action);
-  return join->terms.shards > 0;
-}
 
 std::uint64_t renumber_floor(Duration since_1970) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(since_1970).count();
@@ -140,8 +35,7 @@ std::uint64_t renumber_floor(Duration since_1970) {
 }
 
 ByteVector first_command(Duration since_1970) {
-  return encode(
-      Command{.request = {}, .action = Renumber{.floor = renumber_floor(since_1970), .log = {}}});
+  return encode({.request = {}, .action = SetVersion{.floor = renumber_floor(since_1970)}});
 }
 
 std::string_view to_text(CommandError error) {
@@ -171,7 +65,7 @@ std::expected<void, CommandError> decode_command(Bytes bytes, Command& command) 
   if (version <= frozen::version_max) {
     frozen::read_command(in, version, command);
   } else {
-    command = read_first_command(in);
+    read_present_command(in, command);
   }
   if (!in.is_whole()) return std::unexpected(CommandError::malformed);
   return {};
@@ -180,7 +74,8 @@ std::expected<void, CommandError> decode_command(Bytes bytes, Command& command) 
 std::optional<RequestId> peek_request(Bytes bytes) {
   Reader in(bytes);
   const auto version = in.word<std::uint8_t>();
-  in.require(has_version(in.choice(Kind::rebalance), version));
+  const Kind kind = in.choice(last_kind);
+  in.require(version == command_version || frozen::has_version(kind, version));
   const RequestId request = read_request(in);
   if (!in.is_good()) return std::nullopt;
   return request;
@@ -189,20 +84,24 @@ std::optional<RequestId> peek_request(Bytes bytes) {
 bool concerns_all_members(Bytes command) {
   if (command.size() < 2) return false;
   const auto kind = static_cast<Kind>(command[1]);
-  if (kind != Kind::join) return kind == Kind::change_cluster || kind == Kind::renumber;
+  if (kind != Kind::join) {
+    return kind == Kind::change_cluster || kind == Kind::renumber || kind == Kind::set_version;
+  }
+  // An old drain does not name its target's group where for_each_group() looks.
   bool is_drain = false;
-  for_each_group(command, [&is_drain](std::string_view group) {
-    is_drain = group == group_of_marks(MarkKind::drain);
-  });
+  for_each_group(command,
+                 [&is_drain](std::string_view group) { is_drain = group == frozen::drains_group; });
   return is_drain || ends_with_check(command);
 }
 
 void for_each_group(Bytes command, const std::function<void(std::string_view)>& visit) {
   Reader in(command);
-  in.word<std::uint8_t>();
-  const Kind kind = in.choice(Kind::rebalance);
+  const auto version = in.word<std::uint8_t>();
+  const Kind kind = in.choice(last_kind);
   read_request(in);
-  if (!in.is_good() || kind == Kind::change_cluster || kind == Kind::renumber) return;
+  if (version > frozen::version_max) read_time(in);
+  if (kind == Kind::change_cluster || kind == Kind::renumber || kind == Kind::set_version) return;
+  if (!in.is_good()) return;
   if (kind != Kind::evict) return visit(in.text(UINT16_MAX));
   in.choice(Cause::removed);
   for (auto left = in.count(batch_entries_max, lease_bytes_min); left > 0 && in.is_good(); --left) {
@@ -215,20 +114,9 @@ void for_each_group(Bytes command, const std::function<void(std::string_view)>& 
 void encode(const Command& command, ByteVector& bytes) {
   bytes.clear();
   Writer out(bytes);
-  const std::uint8_t version = version_of(command);
-  out.word(version);
-  out.choice(kind_of(command));
-  out.life_id(command.request.client);
-  out.word(command.request.sequence);
-  out.word(command.request.answered_below);
-  const auto write_action = [&]<class One>(const One& action) {
-    if constexpr (std::is_same_v<One, Join>) {
-      write_fields(out, action, version);
-    } else {
-      write_fields(out, action);
-    }
-  };
-  std::visit(write_action, command.action);
+  write_head(out, command_version, command);
+  write(out, command.time);
+  write(out, command.action);
 }
 
 ByteVector encode(const Command& command) {
@@ -240,6 +128,18 @@ ByteVector encode(const Command& command) {
 
 bool is_small_enough(Bytes command) {
   return command.size() <= command_bytes_max;
+}
+
+ByteVector with_time(Bytes command, WallTime time) {
+  if (std::to_integer<std::uint8_t>(command.front()) != command_version) {
+    return {command.begin(), command.end()};
+  }
+  ByteVector bytes;
+  Writer out(bytes);
+  out.bytes(command.first(time_offset));
+  write(out, time);
+  out.bytes(command.subspan(bytes.size()));
+  return bytes;
 }
 
 }  // namespace rollcall::registry

@@ -20,11 +20,12 @@
 /// What can be proposed to the log, and its bytes.
 ///
 /// Layout (big-endian): version (1 byte), kind (1), request (client 16, sequence 8, answered_below
-/// 8), then the kind's fields. One command has one form: encode(decode(bytes)) == bytes.
+/// 8), time (8), then the kind's fields. One command has one form: encode(decode(bytes)) == bytes.
 namespace rollcall::registry {
 
 /// The latest version of the layout, of the limits and of what the commands do. A replica that
-/// meets a later one must not guess; see Registry::apply().
+/// meets a later one must not guess; see Registry::apply(). A member writes it only once its
+/// registry has it; see SetVersion.
 inline constexpr std::uint8_t command_version = 7;
 
 /// Identifies one request of one client, so that a retry is answered without being executed again.
@@ -40,7 +41,8 @@ struct RequestId {
   auto operator<=>(const RequestId&) const = default;
 };
 
-/// A client joins a group, or renews what is known of it.
+/// A client joins a group. With a claim, this only creates its entry. Without one, it also renews
+/// or changes the entry that has the id; see complete_join().
 struct Join {
   std::string group;
   MemberSpec member;
@@ -49,7 +51,7 @@ struct Join {
   auto operator<=>(const Join&) const = default;
 };
 
-/// A client leaves by its own word.
+/// Takes out whoever has the id and the life, without the conditions of Dismiss.
 struct Leave {
   std::string group;
   std::string id;
@@ -86,17 +88,6 @@ struct Evict {
   auto operator<=>(const Evict&) const = default;
 };
 
-/// A client leaves, unless its id was joined again since. It is a removal that names the lease
-/// twice, so that members of every version apply it; its cause is `left`.
-inline Evict release_of(const LeaseName& lease) {
-  return {Cause::removed, {lease, lease}};
-}
-
-/// The same by a client that could not renew its lease in time; its cause is `expired`.
-inline Evict lapse_of(const LeaseName& lease) {
-  return {Cause::expired, {lease, lease}};
-}
-
 struct ClusterRemoval {
   std::string id;
   Life life;                    // this life alone
@@ -122,10 +113,8 @@ struct ChangeCluster {
 /// other log causes this once, and once more when it gets a leader after having had none.
 struct Renumber {
   std::uint64_t floor = 0;  // by the clock: seconds since 1970, times renumber_step
-  /// The log that was lost. Nobody, since version 7: this is a new log's first command, which lifts
-  /// only the groups that are created later, and so leaves `cluster` as it is.
-  LifeId log;
-  bool is_led = false;  // it gives numbers now
+  LifeId log;               // that was lost
+  bool is_led = false;      // it gives numbers now
   /// Since version 3. Members keep the view that they joined with, and so leaders their tokens.
   bool keeps_holders = false;
 
@@ -134,7 +123,7 @@ struct Renumber {
 
 /// By a clock that stands at this time since 1970.
 std::uint64_t renumber_floor(Duration since_1970);
-/// The encoded command that lets a new log's fencing tokens start from that clock.
+/// The encoded SetVersion with which a new log begins. Its fencing tokens start from that clock.
 ByteVector first_command(Duration since_1970);
 
 /// A worker has stopped working on these shards. Grants that it does not have are skipped, so a
@@ -163,36 +152,76 @@ struct Rebalance {
   auto operator<=>(const Rebalance&) const = default;
 };
 
-using Action =
-    std::variant<Join, Leave, Evict, ChangeCluster, Renumber, ReleaseShards, SetWorker, Rebalance>;
+/// Switches the registry to this version, for good. The leader proposes it once every member can
+/// apply it, and a new log begins with it.
+struct SetVersion {
+  /// Groups that are created later start above this; see Renumber::floor.
+  std::uint64_t floor = 0;
 
-/// Whether it has to do with shards or a limit, or names a group with '/' or ':'.
-bool needs_version_5(const Action& action);
-bool needs_version_5(std::string_view group, const Terms& terms = {});
+  auto operator<=>(const SetVersion&) const = default;
+};
 
-/// The claim in a join's meta (base/leading.hpp); empty if it has none.
-std::string_view claim_of(const Join& join);
+/// Ends a member's place in its group.
+struct Dismiss {
+  enum class Reason : std::uint8_t {
+    released,       // by its holder
+    lapsed,         // by its holder, which could not renew it in time
+    process_ended,  // by a witness of its holder's end
+    // A holder that may still work is only drained or condemned for the next two.
+    leave,
+    remove,
+    remove_now  // by an operator who knows that its work has ended
+  };
 
-/// Whether the rules of version 6 matter to it; see Registry::has_version_6(). It also works
-/// without them.
-bool wants_version_6(const Action& action);
+  MemberName member;
+  Reason reason = Reason::remove;
+
+  auto operator<=>(const Dismiss&) const = default;
+};
+
+/// Asks a worker for all its shards, or any other member with a lease to stop.
+struct Drain {
+  MemberName member;
+  /// The waiter that gets the turn when this leader goes. If it is empty, that is the next in line.
+  std::string successor = {};
+
+  auto operator<=>(const Drain&) const = default;
+};
+
+/// Replaces the meta of one incarnation while its lease may be renewed. It creates and renews
+/// nothing.
+struct SetMeta {
+  MemberName member;
+  Meta meta;
+
+  auto operator<=>(const SetMeta&) const = default;
+};
+
+/// A holder had to stop for want of a renewal, but has its lease again. Members count it as lost.
+struct ReportLapse {
+  MemberName member;
+
+  auto operator<=>(const ReportLapse&) const = default;
+};
+
+using Action = std::variant<Join, Leave, Evict, ChangeCluster, Renumber, ReleaseShards, SetWorker,
+                            Rebalance, SetVersion, Dismiss, Drain, SetMeta, ReportLapse>;
 
 struct Command {
   RequestId request;
   Action action;
-  // Only commands that an earlier release has written have these.
+  /// By the proposer's clock, in whole milliseconds. It dates joins and turns for operators, and no
+  /// decision depends on it.
+  WallTime time = {};
+  /// It has a version before 7, and so no time. Only such a command has the next two.
+  bool is_old = false;
   /// A Join or ChangeCluster before version 4, which has the lower limits of limits.hpp.
   bool is_narrow = false;
-  /// An action that wants_version_6(), but has version 5.
+  /// An action that frozen::wants_version_6(), but has version 5.
   bool keeps_old_placement = false;
 
   auto operator<=>(const Command&) const = default;
 };
-
-/// Whether it switches the registry to the rules of version 6, for good.
-inline bool begins_version_6(const Command& command) {
-  return wants_version_6(command.action) && !command.keeps_old_placement;
-}
 
 enum class CommandError : std::uint8_t {
   too_new,    // of a later version: this program is too old to judge it
@@ -211,18 +240,20 @@ std::expected<void, CommandError> decode_command(Bytes bytes, Command& command);
 /// version. What decode_command() takes has the same request here.
 std::optional<RequestId> peek_request(Bytes bytes);
 
-/// Whether a member without users must act on this command: it changes the cluster, may give the
-/// member a client to check, or drains a lease.
+/// Whether a member without users must act on this command: it changes the cluster or the
+/// version, or may give the member a client to check.
 bool concerns_all_members(Bytes command);
 
 /// Visits the groups of clients that a command names, without decoding the rest of it.
 void for_each_group(Bytes command, const std::function<void(std::string_view)>& visit);
 
-/// Checked: what is encoded keeps every rule but the size, which the caller asks with
-/// is_small_enough() when it builds batches.
+/// Writes command_version. Checked: what is encoded keeps every rule but the size, which the caller
+/// asks with is_small_enough() when it builds batches.
 ByteVector encode(const Command& command);
 /// Replaces `bytes`. This is for a caller that has checked the rules itself.
 void encode(const Command& command, ByteVector& bytes);
 bool is_small_enough(Bytes command);
+/// The same command with another time, for a proposal that is repeated much later.
+ByteVector with_time(Bytes command, WallTime time);
 
 }  // namespace rollcall::registry

@@ -17,6 +17,8 @@
 namespace rollcall::registry {
 namespace {
 
+using namespace std::string_literals;
+
 CommandError error_of(Bytes bytes) {
   const auto command = decode_command(bytes);
   EXPECT_FALSE(command.has_value());
@@ -30,13 +32,21 @@ RC_GTEST_PROP(CommandsTest, ReadsBackWhatItWrote, ()) {
   RC_ASSERT(*back == command);
 }
 
+RC_GTEST_PROP(CommandsTest, ReadsBackTheCommandsOfLeases, ()) {
+  const Command command{*any_request(), *any_lease_action(), WallTime(1'799'020'800'123ms)};
+  RC_ASSERT(decode_command(encode(command)) == command);
+  RC_ASSERT(decode_command(with_time(encode(command), WallTime(7ms)))->time == WallTime(7ms));
+}
+
 RC_GTEST_PROP(CommandsTest, HasOneFormForEachCommand, ()) {
   // Damaged bytes are refused, or are exactly what their command is written as.
-  ByteVector bytes = encode(*any_command());
+  Command original = *any_command();
+  if (*rc::gen::arbitrary<bool>()) original.action = *any_lease_action();
+  ByteVector bytes = encode(original);
   const auto place = *rc::gen::inRange<std::size_t>(0, bytes.size());
   bytes[place] = static_cast<std::byte>(*rc::gen::arbitrary<std::uint8_t>());
   const auto command = decode_command(bytes);
-  if (command) RC_ASSERT(encode(*command) == bytes);
+  if (command) RC_ASSERT(encode_as_read(*command) == bytes);
 }
 
 RC_GTEST_PROP(CommandsTest, AnswersForAnyBytes, (const std::vector<std::uint8_t>& raw)) {
@@ -74,7 +84,7 @@ TEST(CommandsTest, BelievesNoCountThatTheBytesCannotHold) {
   Writer out(bytes);
   out.word(command_version);
   out.word(std::uint8_t{2});  // evict
-  for (int i = 0; i < 4; ++i) out.word(std::uint64_t{0});
+  for (int i = 0; i < 5; ++i) out.word(std::uint64_t{0});
   out.word(std::uint8_t{4});  // expired
   out.count(16'000);
   EXPECT_EQ(error_of(bytes), CommandError::malformed);
@@ -100,8 +110,9 @@ TEST_P(BadSpecTest, IsRefusedAndNamed) {
   Writer out(bytes);
   out.word(command_version);
   out.word(std::uint8_t{0});  // join
-  for (int i = 0; i < 4; ++i) out.word(std::uint64_t{0});
+  for (int i = 0; i < 5; ++i) out.word(std::uint64_t{0});
   out.text("jobs");
+  out.flag(false);  // no terms
   write(out, spec);
   EXPECT_EQ(error_of(bytes), CommandError::malformed);
 }
@@ -149,7 +160,12 @@ ByteVector spoiled(const Command& command, std::string_view from, std::string_vi
 TEST(CommandsTest, NamesWhatAGroupMayBeCalled) {
   EXPECT_FALSE(problem_with_group_name("jobs").has_value());
   EXPECT_FALSE(problem_with_group_name("auto").has_value());
-  EXPECT_EQ(problem_with_group_name("no blanks")->allowed, group_name_rule);
+  EXPECT_FALSE(problem_with_group_name("ann@example.com, 東京").has_value());
+  EXPECT_FALSE(problem_with_group_name(std::string(256, '.')).has_value());
+  for (const std::string& name :
+       {""s, "a\nb"s, "\x7F"s, "\xC2\x85"s, "\xFF"s, std::string(257, 'a')}) {
+    EXPECT_EQ(problem_with_group_name(name)->allowed, group_name_rule);
+  }
   EXPECT_NE(problem_with_group_name("cluster")->allowed.find("agents"), std::string_view::npos);
 }
 
@@ -170,13 +186,16 @@ TEST(CommandsTest, PeeksAtNothingThatHasNoHead) {
 
 /// PROTOCOL.md, "Commands of the registry", shows these bytes.
 TEST(CommandsTest, HasTheBytesThatTheProtocolShows) {
-  const ByteVector bytes = encode({.request = {{1, 2}, 4, 1}, .action = Leave{"jobs", "a", {}}});
+  const ByteVector bytes = encode({.request = {{1, 2}, 4, 1},
+                                   .action = Dismiss{{"jobs", "a", 5}, Dismiss::Reason::released},
+                                   .time = WallTime(1s)});
   EXPECT_EQ(hex(bytes),
-            "0101"
+            "0709"
             "00000000000000010000000000000002"
             "00000000000000040000000000000001"
+            "00000000000003e8"
             "00046a6f6273000161"
-            "000000000000000000000000000000000000000000000000");
+            "000000000000000500");
 }
 
 TEST(CommandsTest, KeepsClientsOutOfTheGroupCluster) {
@@ -186,6 +205,13 @@ TEST(CommandsTest, KeepsClientsOutOfTheGroupCluster) {
   EXPECT_EQ(error_of(spoiled(leave, "clusteR", "cluster")), CommandError::malformed);
   const Command evict{.request = {}, .action = Evict{Cause::expired, {{"clusteR", "a", 1}}}};
   EXPECT_EQ(error_of(spoiled(evict, "clusteR", "cluster")), CommandError::malformed);
+}
+
+TEST(CommandsTest, RefusesInAnOldVersionWhatOnlyTheNewOneHas) {
+  EXPECT_EQ(error_of(upgrade::encode_old({.action = Join{"a@b", client("a")}})),
+            CommandError::malformed);
+  EXPECT_EQ(error_of(upgrade::encode_old({.action = Join{"jobs", candidate("a", "first")}})),
+            CommandError::malformed);
 }
 
 TEST(CommandsTest, RefusesAMemberThatIsSaidTwiceInOneView) {

@@ -13,6 +13,7 @@
 
 #include <gtest/gtest.h>
 
+#include "protocol/registry/frozen/old_commands.hpp"
 #include "protocol/registry/registry.hpp"
 #include "protocol/registry/test_commands.hpp"
 
@@ -37,12 +38,12 @@ std::vector<std::pair<std::string, Command>> commands() {
   ChangeCluster change;
   change.removed = {{"m1", life(1), Cause::failed}, {"m2", life(2), Cause::left}};
   change.joined = {server("m1", 2), server("m3", 1)};
-  return {{"join", {request, Join{"jobs", whole_spec()}, /*is_narrow=*/true}},
+  return {{"join", {.request = request, .action = Join{"jobs", whole_spec()}, .is_narrow = true}},
           {"join-auto", {{}, Join{"auto", client("b")}}},
           {"leave", {request, Leave{"jobs", "a", {}}}},
           {"leave-life", {{}, Leave{"jobs", "worker-1", life(3)}}},
           {"evict", {{}, Evict{Cause::expired, {{"jobs", "a", 1}, {"jobs", "b", 2}}}}},
-          {"change-cluster", {{}, change, /*is_narrow=*/true}},
+          {"change-cluster", {.action = change, .is_narrow = true}},
           {"renumber", {{}, Renumber{5'000'000, {1, 2}, true}}}};
 }
 
@@ -56,8 +57,8 @@ TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion5AreWhatIsWritten) {
       {"rebalance", Rebalance{"orders/42"}}};
   Registry registry(LifeId{7, 7});
   for (const auto& [name, action] : actions) {
-    const ByteVector bytes =
-        encode({.action = action, .keeps_old_placement = wants_version_6(action)});
+    const ByteVector bytes = upgrade::encode_old(
+        {.action = action, .keeps_old_placement = frozen::wants_version_6(action)});
     expect_seed("registry_command_fuzz", name, bytes);
     ASSERT_TRUE(
         registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());
@@ -72,7 +73,7 @@ TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion6AreWhatIsWritten) {
       {"release-shards-6", ReleaseShards{"orders/42", "a", {{2, 1}}}}};
   Registry registry(LifeId{7, 7});
   for (const auto& [name, action] : actions) {
-    const ByteVector bytes = encode({.action = action});
+    const ByteVector bytes = upgrade::encode_old({.action = action});
     expect_seed("registry_command_fuzz", name, bytes);
     ASSERT_TRUE(
         registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());
@@ -80,9 +81,31 @@ TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion6AreWhatIsWritten) {
   expect_seed("registry_snapshot_fuzz", "shards-6", registry.snapshot());
 }
 
+TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion7AreWhatIsWritten) {
+  MemberSpec leader = candidate("a", "first");
+  leader.agent = leader.ends_with = "db1";
+  leader.token_name = "billing";
+  const std::vector<std::pair<std::string, Action>> actions = {
+      {"set-version", SetVersion()},
+      {"join-7", Join{"ann@example.com", leader}},
+      {"join-waiter", Join{"ann@example.com", candidate("b", "")}},
+      {"set-meta", SetMeta{{"ann@example.com", "a", 1}, {{"offset", "7"}}}},
+      {"report-lapse", ReportLapse{{"ann@example.com", "a", 1}}},
+      {"drain", Drain{{"ann@example.com", "a"}, "b"}},
+      {"dismiss", Dismiss{{"jobs", "a"}, Dismiss::Reason::leave}}};
+  Registry registry(LifeId{7, 7});
+  for (const auto& [name, action] : actions) {
+    const ByteVector bytes = encode({.action = action, .time = WallTime(1'799'020'800'123ms)});
+    expect_seed("registry_command_fuzz", name, bytes);
+    ASSERT_TRUE(
+        registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());
+  }
+  expect_seed("registry_snapshot_fuzz", "leases-7", registry.snapshot());
+}
+
 TEST(FuzzSeedsTest, CommandsAreWhatTheEncoderWrites) {
   for (const auto& [name, command] : commands()) {
-    expect_seed("registry_command_fuzz", name, encode(command));
+    expect_seed("registry_command_fuzz", name, upgrade::encode_old(command));
   }
 }
 
@@ -90,7 +113,7 @@ TEST(FuzzSeedsTest, SnapshotsAreWhatTheRegistryWrites) {
   Registry registry(LifeId{7, 7});
   expect_seed("registry_snapshot_fuzz", "empty", registry.snapshot());
   for (const auto& [name, command] : commands()) {
-    const ByteVector bytes = encode(command);
+    const ByteVector bytes = upgrade::encode_old(command);
     ASSERT_TRUE(
         registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());
   }

@@ -8,7 +8,6 @@
 #include "base/ids.hpp"
 #include "base/leading.hpp"
 #include "protocol/registry/mutants.hpp"
-#include "protocol/registry/origin.hpp"
 
 namespace rollcall::registry {
 namespace {
@@ -23,7 +22,12 @@ std::uint32_t bit_of_agent(std::string_view agent) {
 
 std::uint32_t bit_of_lease(const Record& spec) {
   if (spec.ttl() == Duration::zero()) return 0;
-  return bit_of_agent(origin_of(spec).value_or(Origin()).agent);
+  return bit_of_agent(spec.origin().agent);
+}
+
+Member without_state(Member member) {
+  member.state = {};
+  return member;
 }
 
 }  // namespace
@@ -71,6 +75,32 @@ bool Group::is_condemned(const Member& member) const {
          shards()->workers().at(member.standing).state == WorkerState::condemned;
 }
 
+bool Group::is_draining(const Member& member) const {
+  if (shards() == nullptr) return member.state.is_drained;
+  return shards()->workers().at(member.standing).state == WorkerState::draining;
+}
+
+std::optional<WallTime> Group::held_since(const Member& member) const {
+  const auto joined_at = member.spec.origin().joined_at;
+  if (!joined_at || (shards() == nullptr && !is_holder(member))) return std::nullopt;
+  return std::max(*joined_at, member.state.turn_began);
+}
+
+std::vector<const Member*> Group::successors_in(const ViewDelta& view) const {
+  std::vector<const Member*> successors;
+  if (view.left.empty() || terms().shards > 0) return successors;
+  const std::size_t limit = terms().limit;
+  auto next = members_.begin();
+  for (std::size_t place = 0; place < limit && next != members_.end(); ++place, ++next) {
+    const Member& member = next->second;
+    if (place + view.left.size() < limit || member.since == view.number) continue;
+    const auto gone_ahead = std::ranges::count_if(
+        view.left, [&member](const auto& one) { return one.standing < member.standing; });
+    if (place + static_cast<std::size_t>(gone_ahead) >= limit) successors.push_back(&member);
+  }
+  return successors;
+}
+
 void Group::set_terms(const Terms& terms) {
   if (terms.is_plain()) return sharing_.reset();
   if (!sharing_) sharing_ = std::make_unique<Sharing>();
@@ -90,6 +120,7 @@ void Group::find_holders() {
 void Group::append(Member member) {
   const std::uint64_t place = member.standing;
   agent_bits_ |= bit_of_lease(member.spec);
+  if (member.state.is_drained) ++drained_count_;
   const Member& last = members_.emplace_hint(members_.end(), place, std::move(member))->second;
   if (!by_id_.empty()) {
     by_id_.emplace(last.spec.id(), &last);
@@ -109,6 +140,12 @@ void Group::add(Record spec, std::uint64_t index, ViewDelta& draft) {
 }
 
 void Group::update(const Member& member, Record spec, std::uint64_t index, ViewDelta& draft) {
+  replace_record(member, std::move(spec));
+  grant(member, index);
+  draft.updated.push_back(without_state(member));
+}
+
+void Group::replace_record(const Member& member, Record spec) {
   ROLLCALL_CHECK(member.spec.id() == spec.id());
   Member& mine = members_.at(member.standing);
   auto indexed = by_id_.extract(mine.spec.id());  // its key points into the old record
@@ -118,8 +155,12 @@ void Group::update(const Member& member, Record spec, std::uint64_t index, ViewD
     indexed.key() = mine.spec.id();
     by_id_.insert(std::move(indexed));
   }
-  mine.granted = index;
-  draft.updated.push_back(mine);
+}
+
+void Group::set_state(const Member& member, const MemberState& state) {
+  if (member.state.is_drained) --drained_count_;
+  if (state.is_drained) ++drained_count_;
+  members_.at(member.standing).state = state;
 }
 
 void Group::grant(const Member& member, std::uint64_t index) {
@@ -132,6 +173,7 @@ void Group::remove(const Member& member, Cause cause, ViewDelta& draft) {
                         .life = member.spec.life(),
                         .standing = standing,
                         .cause = cause});
+  if (member.state.is_drained) --drained_count_;
   by_id_.erase(member.spec.id());
   members_.erase(standing);
   if (shards() != nullptr) shards()->remove_worker(standing);
@@ -152,20 +194,39 @@ void Group::promote(const Member& member, ViewDelta& draft) {
   members_.insert(std::move(other));
 }
 
-void Group::commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index) {
+/// The choice counts only for the leader that it was made for, and only while the successor waits.
+void Group::promote_successor(ViewDelta& draft) {
+  const auto has_led = [this](const Departure& one) {
+    return members_.empty() || one.standing < members_.begin()->first;
+  };
+  if (!std::ranges::any_of(draft.left, has_led)) return;
+  const auto next = members_.find(std::exchange(successor_, 0));
+  if (next == members_.end() || next->second.state.is_drained) return;
+  if (!is_mutant(ConditionMutant::successor_ignored)) promote(next->second, draft);
+}
+
+void Group::commit(ViewDelta& draft, const Stamp& stamp) {
   ROLLCALL_CHECK(!draft.is_empty() || shards() != nullptr);
+  if (successor_ != 0) promote_successor(draft);
   cause_ = draft.joined.empty() ? Cause::updated : Cause::joined;
   for (const Departure& one : draft.left) cause_ = std::max(cause_, one.cause);
   ++number_;
-  term_ = term;
-  index_ = index;
+  term_ = stamp.term;
+  index_ = stamp.index;
   draft.group = name_;
   draft.number = number_;
   draft.cause = cause_;
-  draft.term = term;
-  draft.index = index;
+  draft.term = term_;
+  draft.index = index_;
   draft.leader = members_.empty() ? std::string_view() : leader()->spec.id();
-  if (!members_.empty()) is_reserved_ = leader()->spec.meta(auto_meta_key) == auto_meta_off;
+  if (!members_.empty()) {
+    takes_turns_ = leader()->state.takes_turns;
+    is_reserved_ = (stamp.has_version_7 && takes_turns_) ||
+                   leader()->spec.meta(auto_meta_key) == auto_meta_off;
+  }
+  for (const Member* const one : successors_in(draft)) {
+    members_.at(one->standing).state.turn_began = stamp.time;
+  }
   ROLLCALL_CHECK(by_id_.empty() || members_.size() == by_id_.size());
   if (!sharing_) return;
   is_reserved_ = true;

@@ -6,15 +6,25 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "protocol/registry/shard_table.hpp"
 #include "protocol/registry/types.hpp"
 
 namespace rollcall::registry {
+
+/// The log entry that makes a view.
+struct Stamp {
+  std::uint64_t term = 0;
+  std::uint64_t index = 0;
+  WallTime time = {};
+  bool has_version_7 = false;
+};
 
 /// One named group: its members in the order of their standing, and the number of its view.
 ///
@@ -47,8 +57,13 @@ class Group {
   /// Null: nobody is there.
   [[nodiscard]] const Member* leader() const;
   /// `auto` does not add members to it, because its leader, or the last one that it had, asked for
-  /// that (base/leading.hpp), or because its terms are not plain.
+  /// that (base/leading.hpp), or takes turns.
   [[nodiscard]] bool is_reserved() const { return is_reserved_; }
+  /// Whether its leader takes turns, or the last one that it had.
+  [[nodiscard]] bool takes_turns() const { return takes_turns_; }
+  [[nodiscard]] std::size_t drained_count() const { return drained_count_; }
+  /// The standing of the waiter that leads next; 0 for the next in line.
+  [[nodiscard]] std::uint64_t successor() const { return successor_; }
   /// False if no member has taken its lease through that agent. An empty name stands for the agents
   /// that are not known. It reads no member, so it is quick but can be true without reason.
   [[nodiscard]] bool may_have_lease_of(std::string_view agent) const;
@@ -64,6 +79,16 @@ class Group {
   }
   [[nodiscard]] ShardTable* shards() { return sharing_ ? sharing_->shards.get() : nullptr; }
   [[nodiscard]] bool is_condemned(const Member& member) const;
+  /// Its lease is not renewed any more.
+  [[nodiscard]] bool must_run_out(const Member& member) const {
+    return member.state.is_drained || is_condemned(member);
+  }
+  /// A lease that is drained, or a worker that is.
+  [[nodiscard]] bool is_draining(const Member& member) const;
+  /// Empty if the member waits, or if the time is not known.
+  [[nodiscard]] std::optional<WallTime> held_since(const Member& member) const;
+  /// The holders that were waiters before the present view, which is this one.
+  [[nodiscard]] std::vector<const Member*> successors_in(const ViewDelta& view) const;
 
   /// Only the times may change while there are members. Call add() next if there are none.
   void set_terms(const Terms& terms);
@@ -74,12 +99,16 @@ class Group {
   /// Renames the lease, without a new view, if a join changes nothing else.
   void grant(const Member& member, std::uint64_t index);
   void remove(const Member& member, Cause cause, ViewDelta& draft);
+  /// These three make no view.
+  void replace_record(const Member& member, Record spec);
+  void set_state(const Member& member, const MemberState& state);
+  void set_successor(std::uint64_t standing) { successor_ = standing; }
 
   /// The member swaps places with the leader. It must be the draft's last change.
   void promote(const Member& member, ViewDelta& draft);
   /// Makes the draft the next view, and grants the shards that have no owner. Checked: the draft
   /// changes something, unless the group has shards.
-  void commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index);
+  void commit(ViewDelta& draft, const Stamp& stamp);
 
   /// The present members, if there are any, by a view of this number.
   void renumber(std::uint64_t number, std::uint64_t term, std::uint64_t index);
@@ -98,6 +127,7 @@ class Group {
   /// False: the standing or the id is taken, or the standing is none that was given.
   bool restore(Member member);
   void restore_reserved() { is_reserved_ = true; }
+  void restore_takes_turns(bool takes_turns) { takes_turns_ = takes_turns; }
   /// After the members. The caller then fills shards().
   void restore(const Terms& terms);
 
@@ -110,14 +140,18 @@ class Group {
 
   void append(Member member);
   void find_holders();
+  void promote_successor(ViewDelta& draft);
 
   std::string name_;
   std::uint64_t number_;
   std::uint64_t next_standing_ = 1;
-  Cause cause_ = Cause::joined;
   std::uint64_t term_ = 0;
   std::uint64_t index_ = 0;
+  std::uint64_t successor_ = 0;
+  Cause cause_ = Cause::joined;
   bool is_reserved_ = false;
+  bool takes_turns_ = false;
+  std::uint32_t drained_count_ = 0;
   std::uint32_t agent_bits_ = 0;  // a Bloom filter, cleared when the group is empty
   std::map<std::uint64_t, Member> members_;
   std::unordered_map<std::string_view, const Member*> by_id_;  // has all members or none

@@ -40,14 +40,14 @@ void GroupTable::erase(const Group& group) {
   groups_.erase(groups_.find(group.name()));
 }
 
-void GroupTable::commit(Group& group, ViewDelta& draft, std::uint64_t term, std::uint64_t index) {
+void GroupTable::commit(Group& group, ViewDelta& draft, const Stamp& stamp) {
   const bool was_reserved = group.is_reserved();
   empty_.erase({group.index(), group.name()});
-  group.commit(draft, term, index);
+  group.commit(draft, stamp);
   count_size(size_before(group, draft), group.size());
   index_shards(group, size_before(group, draft));
   if (group.name() == cluster_group) return;
-  if (group.is_empty()) empty_.emplace_hint(empty_.end(), index, group.name());
+  if (group.is_empty()) empty_.emplace_hint(empty_.end(), stamp.index, group.name());
   if (is_auto_used_) update_auto(group, draft, was_reserved);
 }
 
@@ -102,6 +102,12 @@ void GroupTable::update_auto(const Group& group, const ViewDelta& delta, bool wa
   }
   by_size_.emplace(group.size(), name);
   for (const Member& one : delta.joined) by_member_.emplace(one.spec.id(), name);
+}
+
+void GroupTable::forget_choices() {
+  is_auto_used_ = false;
+  by_size_.clear();
+  by_member_.clear();
 }
 
 std::string GroupTable::choose_for(std::string_view id) {

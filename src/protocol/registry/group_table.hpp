@@ -30,7 +30,7 @@ class GroupTable {
   /// The group must be empty.
   void erase(const Group& group);
   /// Makes the draft the group's next view.
-  void commit(Group& group, ViewDelta& draft, std::uint64_t term, std::uint64_t index);
+  void commit(Group& group, ViewDelta& draft, const Stamp& stamp);
 
   [[nodiscard]] std::size_t largest_size() const {
     return sizes_.empty() ? 0 : sizes_.rbegin()->first;
@@ -49,6 +49,8 @@ class GroupTable {
   }
   /// The name of the group in which `auto` puts this client.
   [[nodiscard]] std::string choose_for(std::string_view id);
+  /// Call this before a group is reserved without a view.
+  void forget_choices();
 
  private:
   [[nodiscard]] Group* lookup(std::string_view name) const;

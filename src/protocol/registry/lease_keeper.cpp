@@ -65,7 +65,14 @@ void LeaseKeeper::on_applied(const Applied& applied, const Registry& registry, I
   for (const ViewDelta& delta : applied.changes) {
     for (const Departure& one : delta.left) drop(delta.group, one.id);
     for (const Member& one : delta.joined) grant(delta.group, one, now);
-    for (const Member& one : delta.updated) grant(delta.group, one, now);
+    for (const Member& one : delta.updated) {
+      const Lease* const known = find(delta.group, one.spec.id());
+      if (known == nullptr || known->granted != one.granted) grant(delta.group, one, now);
+    }
+    // The new leader's place may be one that the takeover has passed.
+    if (delta.promoted != 0 && takeover_) {
+      take_over(delta.group, *registry.find(delta.group)->leader(), now);
+    }
   }
   if (!applied.renewed) return;
   const Group* const group = registry.find(applied.renewed->group);

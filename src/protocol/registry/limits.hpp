@@ -29,6 +29,8 @@ inline constexpr std::size_t meta_key_bytes_max = 128;
 inline constexpr std::size_t meta_value_bytes_max = 1024;
 inline constexpr std::size_t meta_bytes_max = 4096;  // keys and values together
 inline constexpr std::size_t check_target_bytes_max = 512;
+/// Of a claim, and of the names of an agent and of an API token.
+inline constexpr std::size_t field_bytes_max = meta_value_bytes_max;
 
 inline constexpr Duration ttl_min = std::chrono::milliseconds(100);
 inline constexpr Duration ttl_max = std::chrono::hours(24);

@@ -12,6 +12,7 @@
 
 namespace rollcall::registry {
 
+class Group;
 class Registry;
 
 /// A holder or a worker has to stop, and has not chosen to. No result depends on this.
@@ -36,8 +37,12 @@ struct Loss {
 
 std::string_view to_text(Loss::Reason reason);
 
-/// What a command is about to take away from holders and workers. A lease that is drained or
-/// condemned is not named again when it ends, nor is one whose lapse has just been marked.
+/// Adds a loss if the member has work to lose. A lease that is drained or condemned is not named
+/// again when it ends, nor is one for want of a renewal that has just reported its lapse.
+void note_loss(std::vector<Loss>& losses, const Group& group, const Member& member,
+               Loss::Reason reason, WallTime now);
+
+/// What the leader's decisions, and the commands before version 7, are about to take away.
 std::vector<Loss> losses_by(const Command& command, const Registry& registry);
 
 }  // namespace rollcall::registry

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/registry/member_codec.hpp"
 
+#include <algorithm>
+#include <chrono>
+
 #include "base/text.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/rules.hpp"
@@ -9,11 +12,12 @@
 namespace rollcall::registry {
 namespace {
 
+using Milliseconds = std::chrono::milliseconds;
+
 /// In the byte of a view's cause: ViewDelta::promoted follows.
 constexpr unsigned promoted_bit = 0x80;
 
 constexpr std::size_t name_bytes_max = 128;
-constexpr std::size_t meta_entry_bytes_min = 5;
 
 Duration read_duration(Reader& in) {
   const auto nanoseconds = in.word<std::uint64_t>();
@@ -33,6 +37,33 @@ void write_check(Writer& out, const Check& check) {
   out.word(check.misses);
 }
 
+void write_fields(Writer& out, const MemberSpec& spec) {
+  out.flag(spec.claim.has_value());
+  if (spec.claim) out.text(*spec.claim);
+  out.text(spec.ends_with);
+  out.text(spec.agent);
+  out.text(spec.token_name);
+  out.flag(spec.joined_at.has_value());
+  if (spec.joined_at) write(out, *spec.joined_at);
+}
+
+void read_fields(Reader& in, MemberSpec& spec) {
+  if (in.flag()) spec.claim = in.text(field_bytes_max);
+  spec.ends_with = in.text(field_bytes_max);
+  spec.agent = in.text(field_bytes_max);
+  spec.token_name = in.text(field_bytes_max);
+  if (in.flag()) spec.joined_at = read_time(in);
+  in.require(has_fields(spec));
+}
+
+void clear_fields(MemberSpec& spec) {
+  spec.claim.reset();
+  spec.ends_with.clear();
+  spec.agent.clear();
+  spec.token_name.clear();
+  spec.joined_at.reset();
+}
+
 std::vector<Member> read_members(Reader& in) {
   const std::size_t count = in.count(batch_entries_max, spec_bytes_min);
   std::vector<Member> members;
@@ -42,20 +73,33 @@ std::vector<Member> read_members(Reader& in) {
 
 }  // namespace
 
+bool has_fields(const MemberSpec& spec) {
+  return spec.claim || spec.joined_at || !spec.ends_with.empty() || !spec.agent.empty() ||
+         !spec.token_name.empty();
+}
+
+void write(Writer& out, WallTime time) {
+  const auto since_1970 = std::max(time, WallTime()).time_since_epoch();
+  out.word(static_cast<std::uint64_t>(std::chrono::floor<Milliseconds>(since_1970).count()));
+}
 void write(Writer& out, Duration duration) {
   ROLLCALL_CHECK(duration >= Duration::zero());
   out.word(static_cast<std::uint64_t>(duration.count()));
+}
+void write_entries(Writer& out, const Meta& meta) {
+  for (const MetaEntry& entry : meta) {
+    out.text(entry.key);
+    out.text(entry.value);
+  }
 }
 void write(Writer& out, const MemberSpec& spec) {
   out.text(spec.id);
   out.life(spec.life);
   out.text(spec.address);
   write(out, spec.ttl);
-  out.count(spec.meta.size());
-  for (const MetaEntry& entry : spec.meta) {
-    out.text(entry.key);
-    out.text(entry.value);
-  }
+  out.count(spec.meta.size() | (has_fields(spec) ? fields_bit : 0));
+  write_entries(out, spec.meta);
+  if (has_fields(spec)) write_fields(out, spec);
   write_check(out, spec.check);
 }
 void write(Writer& out, const Terms& terms) {
@@ -108,9 +152,15 @@ std::string_view read_name(Reader& in) {
   return name;
 }
 std::string_view read_group_name(Reader& in) {
-  const std::string_view name = in.text(name_bytes_max);
+  const std::string_view name = in.text(group_name_bytes_max);
   in.require(is_valid_group_name(name));
   return name;
+}
+WallTime read_time(Reader& in) {
+  constexpr auto latest = std::chrono::floor<Milliseconds>(WallTime::duration::max()).count();
+  const auto milliseconds = in.word<std::uint64_t>();
+  in.require(milliseconds <= std::uint64_t{latest});
+  return in.is_good() ? WallTime(Milliseconds(milliseconds)) : WallTime();
 }
 Terms read_terms(Reader& in) {
   Terms terms;
@@ -131,6 +181,14 @@ Check read_check(Reader& in) {
   check.misses = in.word<std::uint16_t>();
   return check;
 }
+void read_entries(Reader& in, std::size_t count, Meta& meta) {
+  in.require(count <= meta_entries_max);
+  meta.resize(in.is_good() ? count : 0);
+  for (MetaEntry& entry : meta) {
+    entry.key = in.text(meta_key_bytes_max);
+    entry.value = in.text(meta_value_bytes_max);
+  }
+}
 MemberSpec read_spec(Reader& in) {
   MemberSpec spec;
   read_spec(in, spec);
@@ -141,11 +199,10 @@ void read_spec(Reader& in, MemberSpec& spec) {
   spec.life = in.life();
   spec.address = in.text(address_bytes_max);
   spec.ttl = read_duration(in);
-  spec.meta.resize(in.count(meta_entries_max, meta_entry_bytes_min));
-  for (MetaEntry& entry : spec.meta) {
-    entry.key = in.text(meta_key_bytes_max);
-    entry.value = in.text(meta_value_bytes_max);
-  }
+  const auto size = in.word<std::uint32_t>();
+  read_entries(in, size & ~fields_bit, spec.meta);
+  clear_fields(spec);
+  if ((size & fields_bit) != 0) read_fields(in, spec);
   spec.check = read_check(in);
   in.require(in.is_good() && !problem_with(spec));
 }
@@ -176,7 +233,7 @@ ViewDelta read_delta(Reader& in) {
   in.require(delta.cause <= Cause::removed);
   if ((cause & promoted_bit) != 0) {
     delta.promoted = in.word<std::uint64_t>();
-    in.require(delta.promoted != 0 && delta.group == cluster_group);
+    in.require(delta.promoted != 0);
   }
   delta.term = in.word<std::uint64_t>();
   delta.index = in.word<std::uint64_t>();

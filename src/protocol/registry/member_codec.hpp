@@ -4,6 +4,7 @@
 
 #include <bit>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 
 #include "base/byte_cursor.hpp"
@@ -20,7 +21,16 @@ using Writer = ByteWriter<std::endian::big>;
 inline constexpr std::size_t spec_bytes_min = 42;
 inline constexpr std::size_t departure_bytes_min = 36;
 
+/// In the size of a spec's meta: its claim, ends_with and origin follow the meta.
+inline constexpr std::uint32_t fields_bit = 1U << 31U;
+/// A spec without any of those has the layout of the versions before 7.
+bool has_fields(const MemberSpec& spec);
+
 void write(Writer& out, Duration duration);
+/// In whole milliseconds.
+void write(Writer& out, WallTime time);
+/// Without their number.
+void write_entries(Writer& out, const Meta& meta);
 void write(Writer& out, const MemberSpec& spec);
 void write(Writer& out, const Terms& terms);
 void write(Writer& out, const Member& member);
@@ -34,8 +44,10 @@ bool ends_with_check(Bytes encoded);
 
 std::string_view read_name(Reader& in);
 std::string_view read_group_name(Reader& in);
+WallTime read_time(Reader& in);
 Terms read_terms(Reader& in);
 Check read_check(Reader& in);
+void read_entries(Reader& in, std::size_t count, Meta& meta);
 MemberSpec read_spec(Reader& in);
 /// Reuses the memory that `spec` has.
 void read_spec(Reader& in, MemberSpec& spec);

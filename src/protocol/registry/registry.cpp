@@ -3,14 +3,17 @@
 #include "protocol/registry/registry.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <ranges>
 #include <utility>
 
 #include "base/check.hpp"
+#include "protocol/registry/conditions.hpp"
+#include "protocol/registry/frozen/marks.hpp"
+#include "protocol/registry/frozen/old_commands.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/member_codec.hpp"
 #include "protocol/registry/mutants.hpp"
-#include "protocol/registry/origin.hpp"
 
 namespace rollcall::registry {
 namespace {
@@ -33,18 +36,6 @@ bool is_meant(const Life& meant, const Life& present) {
   return meant.id.is_nobody() || meant == present;
 }
 
-enum class Condemned : std::uint8_t { removed, stuck };
-
-/// Returns whether that is news. The caller then makes the group's next view.
-bool condemn(Group& group, const Member& worker, Condemned why, Applied& applied) {
-  if (!group.shards()->set_state(worker.standing, WorkerState::condemned)) return false;
-  applied.condemned.push_back({.group = group.name(),
-                               .id = std::string(worker.spec.id()),
-                               .view = group.number() + 1,
-                               .was_stuck = why == Condemned::stuck});
-  return true;
-}
-
 /// Whether a member that goes for this cause has certainly stopped working.
 bool ends_work(Cause cause) {
   return cause == Cause::left || cause == Cause::expired ||
@@ -56,17 +47,25 @@ std::optional<std::string> token_name_of_target(const Action& action, const Regi
   const auto of = [&registry](std::string_view name, std::string_view id) {
     const Group* const group = registry.find(name);
     const Member* const member = group == nullptr ? nullptr : group->find(id);
-    const auto origin = member == nullptr ? std::nullopt : origin_of(member->spec);
-    return origin ? std::optional(std::string(origin->token_name)) : std::nullopt;
+    const Origin origin = member == nullptr ? Origin() : member->spec.origin();
+    return origin == Origin() ? std::nullopt : std::optional(std::string(origin.token_name));
   };
-  if (const auto* const join = std::get_if<Join>(&action)) return of(join->group, join->member.id);
-  if (const auto* const leave = std::get_if<Leave>(&action)) return of(leave->group, leave->id);
-  if (const auto* const evict = std::get_if<Evict>(&action)) {
-    return of(evict->leases.front().group, evict->leases.front().id);
-  }
-  if (const auto* const one = std::get_if<ReleaseShards>(&action)) return of(one->group, one->id);
-  const auto* const change = std::get_if<SetWorker>(&action);
-  return change == nullptr ? std::nullopt : of(change->worker.group, change->worker.id);
+  const auto of_target = [&of](const auto& one) -> std::optional<std::string> {
+    if constexpr (requires { one.member.group; }) {
+      return of(one.member.group, one.member.id);
+    } else if constexpr (requires { one.member; }) {
+      return of(one.group, one.member.id);
+    } else if constexpr (requires { one.id; }) {
+      return of(one.group, one.id);
+    } else if constexpr (requires { one.worker; }) {
+      return of(one.worker.group, one.worker.id);
+    } else if constexpr (requires { one.leases; }) {
+      return of(one.leases.front().group, one.leases.front().id);
+    } else {
+      return std::nullopt;
+    }
+  };
+  return std::visit(of_target, action);
 }
 
 }  // namespace
@@ -92,8 +91,14 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
     applied.result = result_of(Status::malformed);
     return applied;
   }
-  has_version_5_ = has_version_5_ || needs_version_5(command_.action);
-  if (begins_version_6(command_) && !has_version_6_) begin_version_6();
+  if (!command_.is_old) {
+    time_ = command_.time;
+    if (!has_version_7_) begin_version_7();
+  } else if (!has_version_7_) {
+    time_ = std::chrono::floor<std::chrono::milliseconds>(entry.seen_at);
+    has_version_5_ = has_version_5_ || frozen::needs_version_5(command_.action);
+    if (frozen::begins_version_6(command_) && !has_version_6_) begin_version_6();
+  }
   Applied applied = run(command_);
   if (!std::holds_alternative<Join>(command_.action)) command_ = {};  // batches can be large
   return applied;
@@ -106,7 +111,7 @@ void Registry::begin_version_6() {
   }
 }
 
-Applied Registry::run(const Command& command) {
+Applied Registry::run(Command& command) {
   while (has_too_many_empty_groups()) forget_an_empty_group();
   Sessions::Ruling ruling = sessions_.admit(command.request, index_);
   Applied applied;
@@ -119,28 +124,37 @@ Applied Registry::run(const Command& command) {
                         ? std::nullopt
                         : token_name_of_target(command.action, *this);
   applied.losses = losses_by(command, *this);
-  applied.result =
-      std::visit([&](const auto& action) { return run(action, applied); }, command.action);
+  applied.result = std::visit([&](auto& action) { return run(action, applied); }, command.action);
   if (!is_answered) sessions_.record(command.request, applied.result);
   applied.result.token_name = std::move(token_name);
   ROLLCALL_CHECK(groups_.size() <= groups_max);
   return applied;
 }
 
-Result Registry::run(const Join& join, Applied& applied) {
+Result Registry::run(Join& join, Applied& applied) {
+  if (has_version_7_ && command_.is_old && !is_mutant(ConditionMutant::old_join_applied)) {
+    return result_of(Status::old_version);
+  }
   const bool is_auto = join.group == auto_group;
   Group* const group =
       is_auto ? find_or_make(groups_.choose_for(join.member.id)) : find_or_make(join.group);
   if (group == nullptr) return result_of(Status::too_many_groups);
   ViewDelta draft;
-  const auto refusal = refusal_of(*group, join);
+  auto refusal = command_.is_old ? std::nullopt : complete_join(join, group, time_);
+  if (!refusal) refusal = refusal_of(*group, join);
   if (!refusal) group->set_terms(join.terms);
   if (has_version_6_ && group->shards() != nullptr) group->shards()->use_version_6(group->name());
   Result result = refusal ? result_of(*refusal) : join_group(*group, join.member, draft);
   if (result.status == Status::unchanged) {
     applied.renewed = {.group = group->name(), .id = join.member.id, .granted = result.granted};
   }
+  if (!draft.joined.empty()) {
+    group->set_state(*group->find(join.member.id), {.takes_turns = takes_turns(join)});
+  }
   commit(*group, draft, applied);
+  if (result.status == Status::done && !has_version_7_ && frozen::is_group_of_marks(join.group)) {
+    read_mark(join.group, group->find(join.member.id)->spec, applied);
+  }
   result.number = group->number();
   if (is_auto) result.group = group->name();
   // A group that was made for a member that was refused is no group.
@@ -276,7 +290,8 @@ Result Registry::run(const Leave& leave, Applied& applied) {
 
 Result Registry::run(const Evict& evict, Applied& applied) {
   std::map<std::string_view, ViewDelta> drafts;
-  const Cause cause = evict == release_of(evict.leases.front()) ? Cause::left : evict.cause;
+  const bool has_left = evict.cause == Cause::removed && frozen::is_by_holder(evict);
+  const Cause cause = has_left ? Cause::left : evict.cause;
   Status status = Status::unchanged;
   for (const LeaseName& lease : evict.leases) {
     Group* const group = groups_.find(lease.group);
@@ -330,10 +345,6 @@ bool Registry::is_news(const LifeId& log, bool is_led) const {
 }
 
 Result Registry::run(const Renumber& renumber, Applied& applied) {
-  if (renumber.log.is_nobody()) {
-    forgotten_number_ = std::max(forgotten_number_, renumber.floor);
-    return result_of(Status::done);
-  }
   if (!is_news(renumber.log, renumber.is_led)) return result_of(Status::unchanged);
   std::erase_if(met_logs_, [&](const auto& one) { return one.first == renumber.log; });
   if (met_logs_.size() >= met_logs_max) met_logs_.erase(met_logs_.begin());
@@ -387,6 +398,20 @@ Result Registry::run(const Rebalance& rebalance, Applied& applied) {
   return commit_shards(*group, group->shards() != nullptr && group->shards()->rebalance(), applied);
 }
 
+Result Registry::run(const SetVersion& version, Applied&) {
+  forgotten_number_ = std::max(forgotten_number_, version.floor);
+  return result_of(Status::done);
+}
+
+bool Registry::condemn(Group& group, const Member& worker, Condemned why, Applied& applied) {
+  if (!group.shards()->set_state(worker.standing, WorkerState::condemned)) return false;
+  applied.condemned.push_back({.group = group.name(),
+                               .id = std::string(worker.spec.id()),
+                               .view = group.number() + 1,
+                               .was_stuck = why == Condemned::stuck});
+  return true;
+}
+
 Result Registry::commit_shards(Group& group, bool has_changed, Applied& applied) {
   ViewDelta draft;
   if (has_changed) make_view(group, draft, applied);
@@ -409,7 +434,7 @@ void Registry::commit(Group& group, ViewDelta& draft, Applied& applied) {
 }
 
 void Registry::make_view(Group& group, ViewDelta& draft, Applied& applied) {
-  groups_.commit(group, draft, term_, index_);
+  groups_.commit(group, draft, stamp());
   history_of(group.name()).append(draft);
   applied.changes.push_back(std::move(draft));
 }

@@ -34,6 +34,8 @@ struct Committed {
   std::uint64_t term = 0;
   std::uint64_t index = 0;
   Bytes command;
+  /// By this member's clock. It dates the turns before version 7, whose commands have no time.
+  WallTime seen_at = {};
 };
 
 /// A worker's lease is not renewed any more.
@@ -56,6 +58,8 @@ struct Applied {
   /// Each worker is named only once in its life.
   std::vector<Condemnation> condemned;
   std::vector<Loss> losses;
+  /// A drain makes no view.
+  std::vector<MemberName> drained;
 };
 
 enum class RestoreError : std::uint8_t {
@@ -89,6 +93,8 @@ enum class WatchError : std::uint8_t {
 /// the smallest group of clients (the first by name, if several are equal); otherwise to `default`.
 /// The result says which.
 ///
+/// The conditions of joins, drains and dismissals are in conditions.hpp.
+///
 /// A group may have a limit of holders, or shards (Terms). A worker with shards is removed only
 /// when its lease expires or it names that lease. Any other removal condemns it, because it may
 /// still work.
@@ -120,6 +126,8 @@ class Registry {
   [[nodiscard]] const Member* find_member(const MemberName& name) const;
   /// Whether that incarnation is gone for certain. One that is not found may also be still to come.
   [[nodiscard]] bool has_ended(const MemberName& name) const;
+  /// The result of a command that names a member which is not there.
+  [[nodiscard]] Result missing(const MemberName& name) const;
   [[nodiscard]] const Group& cluster() const { return *find(cluster_group); }
   [[nodiscard]] Usage usage() const;
   /// Whether it is beyond the limits of snapshots before version 4.
@@ -130,6 +138,8 @@ class Registry {
   /// Whether a command of version 6 was ever applied. From that command on, shards are placed as
   /// ShardTable::use_version_6() says.
   [[nodiscard]] bool has_version_6() const { return has_version_6_; }
+  /// Whether a command of version 7 was ever applied. Only then may a member write that version.
+  [[nodiscard]] bool has_version_7() const { return has_version_7_; }
   /// By name, also those without members.
   [[nodiscard]] const std::set<std::string_view>& sharded_groups() const {
     return groups_.sharded();
@@ -196,8 +206,15 @@ class Registry {
   struct SnapshotReader;
 
   void begin_version_6();
-  Applied run(const Command& command);
-  Result run(const Join& join, Applied& applied);
+  // frozen/conversion.cpp
+  void begin_version_7();
+  /// Gives all members the states that follow from their records and marks.
+  void derive_states();
+  void read_mark(std::string_view group_of_marks, const Record& mark, Applied& applied);
+  void drop_marks();
+
+  Applied run(Command& command);
+  Result run(Join& join, Applied& applied);
   Result run(const Leave& leave, Applied& applied);
   Result run(const Evict& evict, Applied& applied);
   Result run(const ChangeCluster& change, Applied& applied);
@@ -205,6 +222,17 @@ class Registry {
   Result run(const ReleaseShards& release, Applied& applied);
   Result run(const SetWorker& change, Applied& applied);
   Result run(const Rebalance& rebalance, Applied& applied);
+  Result run(const SetVersion& version, Applied& applied);
+  // registry_leases.cpp
+  Result run(const Dismiss& dismiss, Applied& applied);
+  Result run(const Drain& command, Applied& applied);
+  Result run(const SetMeta& change, Applied& applied);
+  Result run(const ReportLapse& report, Applied& applied);
+  /// Returns whether that is news.
+  bool drain(Group& group, const Member& member, Applied& applied);
+  enum class Condemned : std::uint8_t { removed, stuck };
+  /// Returns whether that is news. The caller then makes the group's next view.
+  static bool condemn(Group& group, const Member& worker, Condemned why, Applied& applied);
 
   [[nodiscard]] std::optional<Status> refusal_of(const Group& group, const Join& join) const;
   Result commit_shards(Group& group, bool has_changed, Applied& applied);
@@ -222,6 +250,8 @@ class Registry {
   void commit(Group& group, ViewDelta& draft, Applied& applied);
   void make_view(Group& group, ViewDelta& draft, Applied& applied);
 
+  [[nodiscard]] Stamp stamp() const { return {term_, index_, time_, has_version_7_}; }
+
   Group* find_or_make(std::string_view name);
   [[nodiscard]] bool has_too_many_empty_groups() const;
   bool forget_an_empty_group();
@@ -234,6 +264,7 @@ class Registry {
   LifeId cluster_id_;
   std::uint64_t term_ = 0;
   std::uint64_t index_ = 0;
+  WallTime time_;  // of the latest command that had one
   GroupTable groups_;
   std::size_t member_count_ = 0;
   std::size_t content_bytes_ = 0;
@@ -241,6 +272,7 @@ class Registry {
   std::uint64_t forgotten_number_ = 0;
   bool has_version_5_ = false;
   bool has_version_6_ = false;
+  bool has_version_7_ = false;
   History cluster_history_;
   History history_;
   Sessions sessions_;

@@ -118,11 +118,14 @@ void Registry::check_invariants() const {
     ROLLCALL_CHECK(groups_.sharded().contains(name) == (group.terms().shards > 0));
     if (group.shards() != nullptr) shards += check_shards(group, *this);
     if (group.shards() != nullptr) most_workers = std::max(most_workers, group.size());
+    std::size_t drained = 0;
     for (const auto& [standing, member] : group.members()) {
+      drained += member.state.is_drained ? 1 : 0;
       bytes += member.spec.content_bytes();
       ROLLCALL_CHECK(member.standing == standing && group.find(member.spec.id()) == &member);
       ROLLCALL_CHECK(member.since <= group.number() && member.granted <= index_);
     }
+    ROLLCALL_CHECK(drained == group.drained_count());
   }
   ROLLCALL_CHECK(members == member_count_ && members <= members_max + cluster_reserve_members);
   ROLLCALL_CHECK(bytes == content_bytes_ && bytes <= content_bytes_max + cluster_reserve_bytes);

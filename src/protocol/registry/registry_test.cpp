@@ -274,17 +274,20 @@ TEST_F(RegistryTest, StopsAtACommandOfALaterVersion) {
 TEST_F(RegistryTest, ForgetsAnEmptyGroupOnlyForANewOneAndNeverGoesBackBehindItsNumber) {
   for (std::size_t i = 0; i + 1 < narrow_groups_max; ++i) {
     const std::string name = "g" + std::to_string(i);
-    const ByteVector bytes = encode({.action = Join{name, client("a"_id)}, .is_narrow = true});
+    const ByteVector bytes =
+        upgrade::encode_old({.action = Join{name, client("a"_id)}, .is_narrow = true});
     ASSERT_TRUE(registry_.apply({.term = 1, .index = ++index_, .command = bytes}).has_value());
   }
   const auto join_one_more = [this] {
     const ByteVector bytes =
-        encode({.action = Join{"one-more", client("a"_id)}, .is_narrow = true});
+        upgrade::encode_old({.action = Join{"one-more", client("a"_id)}, .is_narrow = true});
     return registry_.apply({.term = 1, .index = ++index_, .command = bytes})->result.status;
   };
   EXPECT_EQ(join_one_more(), Status::too_many_groups);
-  apply(Leave{"g5", "a"_id, {}});
-  apply(Leave{"g3", "a"_id, {}});
+  for (const char* const name : {"g5", "g3"}) {
+    const ByteVector bytes = upgrade::encode_old({.action = Leave{name, "a"_id, {}}});
+    ASSERT_TRUE(registry_.apply({.term = 1, .index = ++index_, .command = bytes}).has_value());
+  }
   EXPECT_EQ(join_one_more(), Status::done);
   EXPECT_EQ(registry_.find("g5"), nullptr);
   EXPECT_NE(registry_.find("g3"), nullptr);
@@ -295,15 +298,15 @@ TEST_F(RegistryTest, ForgetsAnEmptyGroupOnlyForANewOneAndNeverGoesBackBehindItsN
 
 /// Without the check of the invariants, which goes through all members.
 Status apply_next(Registry& registry, const Command& command) {
-  ByteVector bytes;
-  encode(command, bytes);
+  const ByteVector bytes = encode_as_read(command);
   return registry.apply({1, registry.index() + 1, bytes}).value().result.status;
 }
 
 TEST_F(RegistryTest, GoesBeyondTheNarrowLimitOfGroupsOnlyAfterAWideJoin) {
   const auto lock = [this](std::size_t number, bool is_wide = false) {
-    return apply_next(registry_,
-                      {{}, Join{"job-" + std::to_string(number), client("a"_id)}, !is_wide});
+    return apply_next(registry_, {.action = Join{"job-" + std::to_string(number), client("a"_id)},
+                                  .is_old = true,
+                                  .is_narrow = !is_wide});
   };
   for (std::size_t i = 1; i < narrow_groups_max; ++i) ASSERT_EQ(lock(i), Status::done);
   EXPECT_EQ(lock(0), Status::too_many_groups);
@@ -315,7 +318,8 @@ TEST_F(RegistryTest, GoesBeyondTheNarrowLimitOfGroupsOnlyAfterAWideJoin) {
   EXPECT_EQ(registry_.snapshot()[8], std::byte{4});
 
   for (std::size_t i = 0; i < 12'000; ++i) {
-    apply_next(registry_, {{}, Leave{"job-" + std::to_string(i), "a"_id, {}}});
+    apply_next(registry_,
+               {.action = Leave{"job-" + std::to_string(i), "a"_id, {}}, .is_old = true});
   }
   EXPECT_EQ(lock(0), Status::done);
   EXPECT_EQ(registry_.groups().size(), narrow_groups_max);
@@ -326,16 +330,16 @@ TEST_F(RegistryTest, GoesBeyondTheNarrowLimitOfGroupsOnlyAfterAWideJoin) {
 
 TEST_F(RegistryTest, HasRoomForTheClusterWhenClientsHaveFilledIt) {
   const auto add = [this](std::size_t number, bool is_wide = false) {
-    return apply_next(registry_, {{},
-                                  Join{"web-" + std::to_string(number % 3),
-                                       client("worker-" + std::to_string(number))},
-                                  !is_wide});
+    const Join join{"web-" + std::to_string(number % 3),
+                    client("worker-" + std::to_string(number))};
+    return apply_next(registry_, {.action = join, .is_old = true, .is_narrow = !is_wide});
   };
   for (std::size_t i = 0; i < members_max; ++i) ASSERT_EQ(add(i), Status::done);
   const ChangeCluster newcomer{{}, {server("m1"_host, 1)}};
 
-  EXPECT_EQ(apply_next(registry_, {{}, newcomer, /*is_narrow=*/true}), Status::too_many_members);
-  EXPECT_EQ(apply_next(registry_, {{}, newcomer}), Status::done);
+  EXPECT_EQ(apply_next(registry_, {.action = newcomer, .is_old = true, .is_narrow = true}),
+            Status::too_many_members);
+  EXPECT_EQ(apply_next(registry_, {.action = newcomer, .is_old = true}), Status::done);
   EXPECT_EQ(add(members_max, /*is_wide=*/true), Status::too_many_members);
   EXPECT_EQ(add(0), Status::unchanged);
   EXPECT_TRUE(Registry::restore(registry_.snapshot(), registry_.cluster_id()));
@@ -392,6 +396,16 @@ TEST_F(RegistryTest, KeepsTheViewsOfTheClusterWhateverClientsDo) {
   EXPECT_EQ(registry_.deltas_since("jobs", history_views_max)->size(), 10U);
 }
 
+TEST_F(RegistryTest, HasAnOldSnapshotOfVersion3OnlyAfterALeaderWasNamed) {
+  const auto version_after = [this](const ChangeCluster& change) {
+    apply_next(registry_, {.action = change, .is_old = true});
+    return Registry::restore(registry_.snapshot(), registry_.cluster_id()).value().snapshot()[8];
+  };
+
+  EXPECT_EQ(version_after({{}, {server("a", 1), server("b", 1)}}), std::byte{2});
+  EXPECT_EQ(version_after({{}, {}, "b"}), std::byte{3});
+}
+
 TEST_F(RegistryTest, ANamedLeaderSwapsPlacesWithTheFirstInTheSameView) {
   const std::string a = sample::host_name(1);
   const std::string b = sample::host_name(2);
@@ -399,14 +413,11 @@ TEST_F(RegistryTest, ANamedLeaderSwapsPlacesWithTheFirstInTheSameView) {
   change({}, {server(a, 1), server(b, 1)});
   EXPECT_EQ(apply(ChangeCluster{{}, {}, a}).result.status, Status::unchanged);
   EXPECT_EQ(apply(ChangeCluster{{}, {}, c}).result.status, Status::no_such_member);
-  EXPECT_EQ(registry_.snapshot()[8], std::byte{2}) << "the release before can still read it";
 
   apply(ChangeCluster{{}, {}, b});
   apply(ChangeCluster{{{b, life(1), Cause::failed}}, {server(c, 1)}, c});
 
-  const ByteVector snapshot = registry_.snapshot();
-  EXPECT_EQ(snapshot[8], std::byte{3});
-  registry_ = Registry::restore(snapshot, registry_.cluster_id()).value();
+  registry_ = Registry::restore(registry_.snapshot(), registry_.cluster_id()).value();
   EXPECT_EQ(views("cluster"), "1 joined: " + a + " " + b + "\n2 updated: " + b + " " + a +
                                   "\n3 failed: " + c + " " + a + "\n");
 }

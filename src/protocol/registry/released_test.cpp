@@ -10,6 +10,7 @@
 #include "base/released_messages_test.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/registry.hpp"
+#include "protocol/registry/upgrade/previous_commands.hpp"
 
 namespace rollcall::registry {
 namespace {
@@ -18,7 +19,7 @@ TEST(ReleasedTest, CommandsAreReadAsTheyWereWritten) {
   for_each_released("commands", 6, [](const std::string& name, Bytes bytes) {
     const auto command = decode_command(bytes);
     ASSERT_TRUE(command) << name;
-    EXPECT_EQ(as_text(encode(*command)), as_text(bytes)) << name;
+    EXPECT_EQ(as_text(upgrade::encode_old(*command)), as_text(bytes)) << name;
   });
 }
 

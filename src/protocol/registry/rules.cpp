@@ -23,19 +23,16 @@ bool is_meta_key(std::string_view key) {
   return !key.empty() && key.size() <= meta_key_bytes_max && is_shown_text(key);
 }
 
-/// A candidate's claim is left out if it does not fit, so it needs no mention.
-bool is_added_by_rollcall(const MetaEntry& entry) {
-  return entry.key == auto_meta_key || entry.key == ends_with_meta_key;
-}
+}  // namespace
 
-std::optional<SpecProblem> problem_with_meta(const Meta& meta) {
-  const bool has_added_keys = std::ranges::any_of(meta, is_added_by_rollcall);
+std::optional<SpecProblem> problem_with(const Meta& meta) {
+  const auto has_auto = [&meta] {
+    return std::ranges::contains(meta, auto_meta_key, &MetaEntry::key);
+  };
   if (meta.size() > meta_entries_max) {
-    return SpecProblem{
-        "meta", has_added_keys
-                    ? "at most 64 keys, including those that rollcall adds: auto for a leader or a "
-                      "lock, and rollcall.ends-with for a lease that ends with its member"
-                    : "at most 64 keys"};
+    return SpecProblem{"meta", has_auto() ? "at most 64 keys, including auto, which rollcall adds "
+                                            "for a leader or a lock"
+                                          : "at most 64 keys"};
   }
   std::size_t bytes = 0;
   for (const MetaEntry& entry : meta) {
@@ -48,12 +45,9 @@ std::optional<SpecProblem> problem_with_meta(const Meta& meta) {
     bytes += entry.key.size() + entry.value.size();
   }
   if (bytes > meta_bytes_max) {
-    return SpecProblem{
-        "meta",
-        has_added_keys
-            ? "at most 4096 bytes of keys and values, including those that rollcall adds: auto for "
-              "a leader or a lock, and rollcall.ends-with for a lease that ends with its member"
-            : "at most 4096 bytes of keys and values"};
+    return SpecProblem{"meta", has_auto() ? "at most 4096 bytes of keys and values, including "
+                                            "auto, which rollcall adds for a leader or a lock"
+                                          : "at most 4096 bytes of keys and values"};
   }
   const auto out_of_order = [](const MetaEntry& a, const MetaEntry& b) { return a.key >= b.key; };
   if (std::ranges::adjacent_find(meta, out_of_order) != meta.end()) {
@@ -61,8 +55,6 @@ std::optional<SpecProblem> problem_with_meta(const Meta& meta) {
   }
   return std::nullopt;
 }
-
-}  // namespace
 
 bool is_meta_value(std::string_view value) {
   return value.size() <= meta_value_bytes_max && is_utf8(value);
@@ -147,7 +139,11 @@ std::optional<SpecProblem> problem_with(const MemberSpec& spec) {
   if (spec.ttl != Duration::zero() && (spec.ttl < ttl_min || spec.ttl > ttl_max)) {
     return SpecProblem{"ttl", "0 (no lease), or 100ms to 24h"};
   }
-  if (const auto problem = problem_with_meta(spec.meta)) return problem;
+  if (const auto problem = problem_with(spec.meta)) return problem;
+  if (!is_meta_value(spec.ends_with) || !is_meta_value(spec.agent) ||
+      !is_meta_value(spec.token_name) || (spec.claim && !is_meta_value(*spec.claim))) {
+    return SpecProblem{"claim", "at most 1024 bytes of UTF-8"};
+  }
   return problem_with(spec.check);
 }
 

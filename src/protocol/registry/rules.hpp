@@ -22,6 +22,7 @@ struct SpecProblem {
 std::optional<SpecProblem> problem_with(const MemberSpec& spec);
 /// Of a check alone, which may be none.
 std::optional<SpecProblem> problem_with(const Check& check);
+std::optional<SpecProblem> problem_with(const Meta& meta);
 std::optional<SpecProblem> problem_with(const Terms& terms);
 /// Also whether the terms fit the group's name and the member.
 std::optional<SpecProblem> problem_with_terms(const Join& join);

@@ -62,6 +62,16 @@ std::string_view to_text(Status status) {
       return "id-in-use";
     case Status::too_many_shards:
       return "too-many-shards";
+    case Status::other_kind:
+      return "other-kind";
+    case Status::no_lease:
+      return "no-lease";
+    case Status::no_successor:
+      return "no-successor";
+    case Status::old_version:
+      return "old-version";
+    case Status::needs_upgrade:
+      return "needs-upgrade";
   }
   ROLLCALL_CHECK(false);
 }

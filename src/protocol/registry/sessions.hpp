@@ -19,7 +19,7 @@ namespace rollcall::registry {
 
 /// How a command ended. Everything but `done` left the members as they were.
 enum class Status : std::uint8_t {
-  done,               // there is a new view
+  done,               // something has changed
   unchanged,          // all was so already
   no_such_group,      //
   no_such_member,     // also: another life is there than the one meant
@@ -38,6 +38,13 @@ enum class Status : std::uint8_t {
   other_terms,      // the group has another limit, or another number of shards
   id_in_use,        // another worker or candidate has the id
   too_many_shards,  // shards_max or sharded_groups_max
+  // Since version 7.
+  other_kind,    // turns and plain members would share the group
+  no_lease,      // nothing would show when a drained member's work has ended
+  no_successor,  // the member is not the only holder, or the successor does not wait behind it
+  old_version,   // a join of an earlier version, whose conditions nobody has decided
+  // Never the result of a command: it was not proposed, because the registry lacks version 7.
+  needs_upgrade,
 };
 /// "done", "no-such-group".
 std::string_view to_text(Status status);
@@ -48,6 +55,8 @@ struct Result {
   std::uint64_t number = 0;   // the group's view after the command; a join's fencing token
   std::uint64_t granted = 0;  // names the member's lease, after a join
   std::string group;          // where `auto` put the member; else empty
+  /// After a Dismiss or a Drain: that of the member, if it is only told to stop.
+  std::uint64_t incarnation = 0;
   /// Origin::token_name of the member that the command names, as it was before. Sessions do not
   /// keep it, so a repeated request has none.
   std::optional<std::string> token_name = {};

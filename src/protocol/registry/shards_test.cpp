@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "protocol/registry/frozen/old_commands.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/registry.hpp"
 #include "protocol/registry/test_commands.hpp"
@@ -21,7 +22,9 @@ class SharedGroup {
  public:
   Status apply(const Action& action) {
     const ByteVector bytes =
-        encode({.action = action, .keeps_old_placement = !is_upgraded && wants_version_6(action)});
+        encode_as_read({.action = action,
+                        .is_old = !is_upgraded,
+                        .keeps_old_placement = frozen::wants_version_6(action)});
     return registry.apply({.term = 1, .index = registry.index() + 1, .command = bytes})
         ->result.status;
   }
@@ -30,7 +33,8 @@ class SharedGroup {
   }
   Status end(const std::string& id, Cause cause) {
     const LeaseName lease{name, id, group().find(id)->granted};
-    return apply(cause == Cause::left ? release_of(lease) : Evict{cause, {lease}});
+    return apply(cause == Cause::left ? Evict{Cause::removed, {lease, lease}}
+                                      : Evict{cause, {lease}});
   }
   Status set(const std::string& id, WorkerState state) {
     return apply(SetWorker{{name, id}, state});
@@ -209,16 +213,16 @@ TEST_F(SharingTest, BoundsTheShardsOfAllGroups) {
   EXPECT_EQ(join_group(0), Status::done);
 }
 
-TEST_F(SharingTest, UsesVersion5OnlyWhenItMust) {
+TEST_F(SharingTest, UsesVersion5BeforeTheSwitchOnlyWhenItMust) {
   const auto version = [](Action action) {
-    return static_cast<int>(encode({{}, std::move(action)})[0]);
+    return static_cast<int>(upgrade::encode_old({{}, std::move(action)})[0]);
   };
   EXPECT_EQ(version(Join{"jobs", client("a")}), 4);
   EXPECT_EQ(version(Join{"jobs", client("a"), {.limit = 2}}), 5);
   EXPECT_EQ(version(Leave{"user:7", "a", {}}), 5);
   EXPECT_EQ(version(Evict{Cause::expired, {{"jobs", "a", 1}, {"orders/42", "a", 2}}}), 5);
 
-  ByteVector bytes = encode({{}, Leave{"user:7", "a", {}}});
+  ByteVector bytes = upgrade::encode_old({{}, Leave{"user:7", "a", {}}});
   bytes[0] = std::byte{1};
   EXPECT_EQ(decode_command(bytes).error(), CommandError::malformed);
 

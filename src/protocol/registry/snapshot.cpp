@@ -4,11 +4,14 @@
 // Layout (big-endian): magic (8 bytes), version (1), cluster (16), term, index, forgotten number
 // (8 each), groups, the history of `cluster`, that of the others, sessions, removed lives, logs
 // that were met, names of reserved groups, and hash_bytes() of all of it (8). Lists have a 32-bit
-// count. Since version 5, each group ends with its terms and shards.
+// count. Since version 5, each group ends with its terms and shards. Since version 7, the time
+// follows the forgotten number, and each group has its members' states before its terms.
 #include <algorithm>
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
+#include "protocol/registry/frozen/old_commands.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/member_codec.hpp"
 #include "protocol/registry/mutants.hpp"
@@ -22,7 +25,8 @@ constexpr std::string_view magic = "rcregist";
 /// Version 4 has the same layout, and goes beyond the limits of version 3.
 /// Version 5 adds the terms and shards of groups, and names with '/' and ':'.
 /// Version 6 says that the rules of that version apply, and adds two numbers to each worker.
-constexpr std::uint8_t snapshot_version = 6;
+/// Version 7 adds the fields and states of members, and the incarnation in a result.
+constexpr std::uint8_t snapshot_version = 7;
 constexpr std::size_t checksum_bytes = SnapshotImage::checksum_bytes;
 constexpr std::size_t head_bytes = magic.size() + 1;
 
@@ -34,10 +38,10 @@ constexpr std::size_t result_bytes_min = 27;
 constexpr std::size_t removed_life_bytes_min = 35;
 constexpr std::size_t met_log_bytes = 17;
 constexpr std::size_t name_bytes_min = 3;
-constexpr std::size_t group_name_bytes_max = 128;
 
 /// The lowest that can hold the state. Readers refuse any other.
 std::uint8_t version_for(const Registry& registry, const History& of_cluster) {
+  if (registry.has_version_7()) return 7;
   if (registry.has_version_6()) return 6;
   if (registry.has_version_5()) return 5;
   if (registry.is_wide()) return 4;
@@ -57,6 +61,26 @@ void write_group(SnapshotImage& image, const Group& group) {
   for (const auto& [standing, member] : group.members()) {
     image.append(member.spec);
     write_numbers(out, member);
+  }
+}
+
+void write_states(Writer& out, const Group& group) {
+  out.flag(group.takes_turns());
+  out.word(group.successor());
+  for (const auto& [standing, member] : group.members()) {
+    out.flag(member.state.takes_turns);
+    out.flag(member.state.is_drained);
+    write(out, member.state.turn_began);
+    write(out, member.state.lapsed_at);
+  }
+}
+
+void read_states(Reader& in, Group& group) {
+  group.restore_takes_turns(in.flag());
+  group.set_successor(in.word<std::uint64_t>());
+  for (const auto& [standing, member] : group.members()) {
+    // The fields of a braced list are read in their order.
+    group.set_state(member, {in.flag(), in.flag(), read_time(in), read_time(in)});
   }
 }
 
@@ -111,7 +135,7 @@ void write_history(Writer& out, const HistoryPage& history) {
   out.bytes(history.deltas);
 }
 
-void write_sessions(Writer& out, const Sessions& sessions) {
+void write_sessions(Writer& out, const Sessions& sessions, bool has_version_7) {
   out.count(sessions.all().size());
   for (const auto& [client, session] : sessions.all()) {
     out.life_id(client);
@@ -124,6 +148,7 @@ void write_sessions(Writer& out, const Sessions& sessions) {
       out.word(result.number);
       out.word(result.granted);
       out.text(result.group);
+      if (has_version_7) out.word(result.incarnation);
     }
   }
 }
@@ -137,12 +162,13 @@ void write_removed_lives(Writer& out, const RemovedLives& lives) {
   }
 }
 
-Result read_result(Reader& in) {
+Result read_result(Reader& in, bool has_version_7) {
   Result result;
-  result.status = in.choice(Status::too_many_shards);
+  result.status = in.choice(has_version_7 ? Status::old_version : Status::too_many_shards);
   result.number = in.word<std::uint64_t>();
   result.granted = in.word<std::uint64_t>();
   result.group = in.text(group_name_bytes_max);
+  if (has_version_7) result.incarnation = in.word<std::uint64_t>();
   return result;
 }
 
@@ -190,11 +216,13 @@ SnapshotImage Registry::image(std::size_t history_bytes) const {
   out.word(term_);
   out.word(index_);
   out.word(forgotten_number_);
+  if (has_version_7_) write(out, time_);
   out.count(groups_.size());
   ByteVector reserved_names;
   std::size_t reserved_count = 0;
   for (const auto& [name, group] : groups()) {
     write_group(image, group);
+    if (has_version_7_) write_states(out, group);
     if (has_version_5_) write_sharing(out, group);
     if (!group.is_reserved()) continue;
     Writer(reserved_names).text(group.name());
@@ -202,7 +230,7 @@ SnapshotImage Registry::image(std::size_t history_bytes) const {
   }
   write_history(out, cluster_history_.page_before(index_, SIZE_MAX));
   write_history(out, history_.page_before(index_, history_bytes));
-  write_sessions(out, sessions_);
+  write_sessions(out, sessions_, has_version_7_);
   write_removed_lives(out, removed_lives_);
   out.count(met_logs_.size());
   for (const auto& [log, is_led] : met_logs_) {
@@ -221,7 +249,8 @@ struct Registry::SnapshotReader {
 
   void read_group() {
     const std::string name(read_group_name(in));
-    in.require(registry.has_version_5_ || !needs_version_5(name));
+    in.require(registry.has_version_5_ || !frozen::needs_version_5(name));
+    in.require(registry.has_version_7_ || frozen::is_group_name(name));
     const auto number = in.word<std::uint64_t>();
     Group group(name, number);
     Group::Heading heading;
@@ -240,6 +269,7 @@ struct Registry::SnapshotReader {
       in.require(group.restore(std::move(member)));
     }
     registry.member_count_ += count;
+    if (registry.has_version_7_) read_states(in, group);
     if (registry.has_version_5_) read_sharing(in, group, registry);
     in.require(registry.groups().empty() || registry.groups().rbegin()->first < name);
     const bool is_kept = !group.is_empty() || name == cluster_group;
@@ -281,7 +311,7 @@ struct Registry::SnapshotReader {
       const auto sequence = in.word<std::uint64_t>();
       in.require(sequence > latest);
       latest = sequence;
-      session.results.emplace_back(sequence, read_result(in));
+      session.results.emplace_back(sequence, read_result(in, registry.has_version_7_));
     }
     if (is_mutant(Mutant::sessions_lost_in_snapshot)) return;
     in.require(in.is_good() && registry.sessions_.restore(client, std::move(session)));
@@ -319,9 +349,11 @@ struct Registry::SnapshotReader {
   void read_all(std::uint8_t version) {
     registry.has_version_5_ = version >= 5;
     registry.has_version_6_ = version >= 6;
+    registry.has_version_7_ = version >= 7;
     registry.term_ = in.word<std::uint64_t>();
     registry.index_ = in.word<std::uint64_t>();
     registry.forgotten_number_ = in.word<std::uint64_t>();
+    if (registry.has_version_7_) registry.time_ = read_time(in);
     read_groups();
     read_history(registry.cluster_history_, cluster_history_views_max);
     read_history(registry.history_, history_views_max);
@@ -347,6 +379,7 @@ std::expected<Registry, RestoreError> Registry::restore(Bytes snapshot, const Li
   if (version == 0 || !in.is_good()) {
     return std::unexpected(RestoreError::invalid);
   }
+  if (!registry.has_version_7_) registry.derive_states();
   registry.responsibility_.set_members(registry.cluster());
   return registry;
 }

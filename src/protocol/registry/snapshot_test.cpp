@@ -77,7 +77,7 @@ TEST(SnapshotTest, RefusesWhatIsNoneOfItsOwn) {
   EXPECT_EQ(restore_error_of(as_bytes("SQLite format 3")), RestoreError::foreign);
   EXPECT_EQ(restore_error_of(snapshot, {7, 8}), RestoreError::other_cluster);
   ByteVector later = snapshot;
-  later[8] = std::byte{7};
+  later[8] = std::byte{8};
   EXPECT_EQ(restore_error_of(sealed(later)), RestoreError::too_new);
 }
 

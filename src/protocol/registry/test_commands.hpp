@@ -14,11 +14,16 @@
 #include "base/samples.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/registry.hpp"
+#include "protocol/registry/upgrade/previous_commands.hpp"
 
 /// Commands for tests: short ways to write them, and random ones.
 namespace rollcall::registry {
 
 using namespace std::chrono_literals;
+
+inline ByteVector encode_as_read(const Command& command) {
+  return command.is_old ? upgrade::encode_old(command) : encode(command);
+}
 
 inline Life life(std::uint64_t boot) {
   return {.boot = boot, .id = {0xA, boot}};
@@ -33,7 +38,8 @@ inline MemberSpec client(std::string id, Duration ttl = 0s) {
 }
 inline MemberSpec candidate(std::string id, std::string claim, Duration ttl = 10s) {
   MemberSpec spec = client(std::move(id), ttl);
-  spec.meta = {{std::string(claim_meta_key), std::move(claim)}};
+  spec.meta = {{std::string(auto_meta_key), std::string(auto_meta_off)}};
+  spec.claim = std::move(claim);
   return spec;
 }
 inline MemberSpec server(std::string id, std::uint64_t boot) {
@@ -128,6 +134,21 @@ inline rc::Gen<ChangeCluster> any_change() {
     keep_each_once(change.removed);
     keep_each_once(change.joined);
     return change;
+  });
+}
+/// The commands that only version 7 has, and a join with its fields.
+inline rc::Gen<Action> any_lease_action() {
+  return rc::gen::exec([]() -> Action {
+    const MemberName name{*any_group(), *any_name(), *rc::gen::inRange<std::uint64_t>(0, 4)};
+    const int kind = *rc::gen::inRange(0, 8);
+    if (kind == 0) return Dismiss{name, static_cast<Dismiss::Reason>(*rc::gen::inRange(0, 6))};
+    if (kind == 1) return Drain{name, *rc::gen::arbitrary<bool>() ? *any_name() : ""};
+    if (kind == 2) return SetMeta{{name.group, name.id, name.incarnation + 1}, *any_meta()};
+    if (kind == 3) return ReportLapse{name};
+    MemberSpec spec = candidate(name.id, *rc::gen::element<std::string>("", "first", "second"));
+    spec.agent = spec.ends_with = *any_name();
+    spec.token_name = *rc::gen::element<std::string>("", "on call");
+    return Join{name.group, spec};
   });
 }
 inline rc::Gen<Command> any_command() {

@@ -12,6 +12,7 @@
 #include "base/ids.hpp"
 #include "base/shared_bytes.hpp"
 #include "base/time.hpp"
+#include "base/wall_time.hpp"
 
 /// The types of the replicated state: members, groups, views.
 namespace rollcall::registry {
@@ -55,8 +56,28 @@ struct MemberSpec {
   Duration ttl{};  // zero: no lease, it stays until it leaves or is evicted
   Meta meta;
   Check check;
+  /// Only if a library or a hold renews the lease: a random text by which it recognises its own
+  /// entry. It is empty if nobody else can have the id. A join with a claim only creates.
+  std::optional<std::string> claim = {};
+  /// The member of the cluster whose failure removes it, if there is one.
+  std::string ends_with = {};
+  /// See Origin. The registry sets the time.
+  std::string agent = {};
+  std::string token_name = {};
+  std::optional<WallTime> joined_at = {};
 
   auto operator<=>(const MemberSpec&) const = default;
+};
+
+/// Who made a client's entry, where and when. The texts belong to the record.
+struct Origin {
+  /// By the agent's clock, in whole milliseconds. Like `agent`, it is only known of a lease.
+  std::optional<WallTime> joined_at = {};
+  std::string_view agent = {};
+  /// Of the API token; empty if the agent asks for none, or is a part of the client's program.
+  std::string_view token_name = {};
+
+  bool operator==(const Origin&) const = default;
 };
 
 /// How the members of a group share it. The first member to join sets `limit` and `shards`, and
@@ -107,9 +128,12 @@ class Record {
   [[nodiscard]] std::optional<std::string_view> meta(std::string_view key) const;
   [[nodiscard]] bool has_check() const;
   [[nodiscard]] Check check() const;
+  [[nodiscard]] std::optional<std::string_view> claim() const;
+  [[nodiscard]] std::string_view ends_with() const;
+  [[nodiscard]] Origin origin() const;
   [[nodiscard]] MemberSpec decode() const;
   [[nodiscard]] Bytes bytes() const { return bytes_; }
-  /// The same as content_bytes(decode()).
+  /// The same as content_bytes() of the spec that it was made from.
   [[nodiscard]] std::size_t content_bytes() const;
 
   bool operator==(const Record&) const = default;
@@ -118,12 +142,28 @@ class Record {
   SharedBytes bytes_;
 };
 
+/// What the registry knows of a member beside its record. A change of it makes no view.
+struct MemberState {
+  /// It is a candidate, holds or awaits a lock or a semaphore, or works on shards. This is decided
+  /// when it joins.
+  bool takes_turns = false;
+  /// It is asked to stop, and its lease is not renewed any more.
+  bool is_drained = false;
+  /// When it became a holder, if it had to wait for that.
+  WallTime turn_began = {};
+  /// When it last reported that it had to stop for want of a renewal.
+  WallTime lapsed_at = {};
+
+  bool operator==(const MemberState&) const = default;
+};
+
 /// A member of a group, since it joined.
 struct Member {
   Record spec;
   std::uint64_t since = 0;     // the number of the view that it joined with
   std::uint64_t standing = 0;  // its place among the joins of its group; the lowest leads
   std::uint64_t granted = 0;   // the log index of its latest join: names this lease and no other
+  MemberState state = {};      // not in a ViewDelta
 
   bool operator==(const Member&) const = default;
 };

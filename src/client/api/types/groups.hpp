@@ -157,10 +157,13 @@ struct GroupMember {
   std::optional<WallTime> joined_at = {};
   std::optional<WallTime> held_since = {};
   bool draining = false;
+  bool ends_with_member = false;
 };
 BOOST_DESCRIBE_STRUCT(GroupMember, (),
                       (id, address, meta, since, ttl, responsible, check, agent, token_name,
-                       joined_at, held_since, draining));
+                       joined_at, held_since, draining, ends_with_member));
+ROLLCALL_API_FIELD(GroupMember::ends_with_member, .help = "It is removed when its agent fails.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(GroupMember::agent, .help = "The agent through which it took its lease.",
                    .if_default = Default::omitted);
 ROLLCALL_API_FIELD(GroupMember::token_name, .help = "Of the API token that it joined with.",

@@ -27,19 +27,14 @@ struct Holding {
   bool watched = false;
   std::vector<HeldShard> grants = {};
   std::string leader = {};
-  bool leader_plain = false;
 };
-BOOST_DESCRIBE_STRUCT(Holding, (),
-                      (ticket, valid_ms, again_ms, watched, grants, leader, leader_plain));
+BOOST_DESCRIBE_STRUCT(Holding, (), (ticket, valid_ms, again_ms, watched, grants, leader));
 ROLLCALL_API_FIELD(Holding::ticket, .help = "Send it back with the next call of this hold.");
 ROLLCALL_API_FIELD(Holding::valid_ms, .help = "The grants last this long after the call was sent.");
 ROLLCALL_API_FIELD(Holding::again_ms, .help = "The next call is due this long after that moment.");
 ROLLCALL_API_FIELD(Holding::watched, .help = "The agent ends the lease when its process ends.");
 ROLLCALL_API_FIELD(Holding::grants, .help = "Without shards, at most one, with the number 0.");
 ROLLCALL_API_FIELD(Holding::leader, .help = "For a waiter: the id of the first holder.",
-                   .if_default = Default::omitted);
-ROLLCALL_API_FIELD(Holding::leader_plain,
-                   .help = "The leader has joined as a plain member, and takes no turn.",
                    .if_default = Default::omitted);
 
 /// The event "bell" of a shared stream.

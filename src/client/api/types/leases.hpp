@@ -14,11 +14,11 @@
 
 namespace rollcall::election {
 
-BOOST_DESCRIBE_ENUM(Action, read, join, renew, release, hand_over, drain);
+BOOST_DESCRIBE_ENUM(Action, read, join, renew, release, hand_over, drain, set_meta);
 BOOST_DESCRIBE_ENUM(Creator, unknown, self, other);
 BOOST_DESCRIBE_STRUCT(Position, (),
                       (view, incarnation, leads, leader, creator, is_renumbered, is_watched, shards,
-                       is_draining, is_leader_plain));
+                       is_draining));
 
 }  // namespace rollcall::election
 
@@ -30,12 +30,19 @@ inline constexpr bool is_sparse<election::Position> = true;
 ROLLCALL_API_FIELD(election::Position::is_renumbered, .name = "renumbered");
 ROLLCALL_API_FIELD(election::Position::is_watched, .name = "watched");
 ROLLCALL_API_FIELD(election::Position::is_draining, .name = "draining");
-ROLLCALL_API_FIELD(election::Position::is_leader_plain, .name = "leader_plain",
-                   .help = "The leader has joined as a plain member, and takes no turn.");
 
 /// Those of election::Action, and `hold`, which the agent turns into them.
-enum class LeaseAction : std::uint8_t { read, join, renew, release, hand_over, drain, hold };
-BOOST_DESCRIBE_ENUM(LeaseAction, read, join, renew, release, hand_over, drain, hold);
+enum class LeaseAction : std::uint8_t {
+  read,
+  join,
+  renew,
+  release,
+  hand_over,
+  drain,
+  set_meta,
+  hold
+};
+BOOST_DESCRIBE_ENUM(LeaseAction, read, join, renew, release, hand_over, drain, set_meta, hold);
 
 constexpr LeaseAction lease_action(election::Action action) {
   return static_cast<LeaseAction>(action);
@@ -44,7 +51,7 @@ constexpr LeaseAction lease_action(election::Action action) {
 constexpr election::Action plain_action(LeaseAction action) {
   return static_cast<election::Action>(action);
 }
-static_assert(lease_action(election::Action::drain) == LeaseAction::drain);
+static_assert(lease_action(election::Action::set_meta) == LeaseAction::set_meta);
 
 struct LeaseCall {
   LeaseAction action = {};
@@ -61,19 +68,21 @@ struct LeaseCall {
   bool drain = false;
   bool end = false;
   std::string process = {};
+  std::optional<Tags> meta = {};
   /// Not a field: the first thing that is wrong in the JSON of a hold.
   std::optional<FieldProblem> problem = {};
 };
 BOOST_DESCRIBE_STRUCT(LeaseCall, (),
                       (action, group, id, incarnation, member, claim, watch, shards, lapsed, ticket,
-                       released, drain, end, process));
+                       released, drain, end, process, meta));
 template <>
 inline constexpr bool is_sparse<LeaseCall> = true;
 ROLLCALL_API_FIELD(LeaseCall::action, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::group, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::id, .is_required = true);
-ROLLCALL_API_FIELD(LeaseCall::incarnation,
-                   .help = "Required for all but a read, a join and a hold.");
+ROLLCALL_API_FIELD(
+    LeaseCall::incarnation,
+    .help = "Required for all but a read, a join, a hold, and set_meta with a ticket.");
 ROLLCALL_API_FIELD(LeaseCall::shards, .help = "What a hand_over releases.",
                    .allowed = "a list for a hand_over; the number of shards belongs in 'member'");
 ROLLCALL_API_FIELD(
@@ -82,7 +91,9 @@ ROLLCALL_API_FIELD(
 ROLLCALL_API_FIELD(LeaseCall::claim,
                    .help = "A random text. A read says whether a join with it created the member.");
 ROLLCALL_API_FIELD(LeaseCall::watch, .help = "End the lease when the witness sees its holder end.");
-ROLLCALL_API_FIELD(LeaseCall::ticket, .help = "For a hold: from its latest answer.");
+ROLLCALL_API_FIELD(LeaseCall::ticket,
+                   .help = "For a hold and its set_meta: from its latest answer.");
+ROLLCALL_API_FIELD(LeaseCall::meta, .help = "For set_meta: it replaces the member's meta.");
 ROLLCALL_API_FIELD(LeaseCall::released, .help = "For a hold: the grants whose work has stopped.");
 ROLLCALL_API_FIELD(LeaseCall::drain,
                    .help = "For a hold: ask it for all its shards, and give it no more.");

@@ -27,7 +27,7 @@ BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
                       (role, term, leader, log, commit, applied, voters, learners, stale_for,
                        trouble, voters_wanted, voters_in_memory, unready, voters_lack, given_up,
                        voters_without_data, fork, stuck_learners, limits, cannot_apply,
-                       outdated_absent));
+                       outdated_absent, registry_version));
 
 }  // namespace rollcall
 
@@ -39,6 +39,9 @@ ROLLCALL_API_FIELD(AgreementStatus::voters_without_data, .if_default = Default::
 ROLLCALL_API_FIELD(AgreementStatus::limits, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::cannot_apply, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::outdated_absent, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(AgreementStatus::registry_version,
+                   .help = "7, or 6 until all members have release 0.5.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::fork, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::stuck_learners, .if_default = Default::omitted);
 

@@ -15,9 +15,10 @@ namespace {
 using runtime::GroupQuery;
 
 std::string text_filter(Call& call, std::string_view name) {
-  constexpr std::size_t bytes_max = 128;
   const std::string_view text = call.request.parameter(name).value_or("");
-  if (text.size() > bytes_max) call.refuse_value(name, text, "at most 128 bytes");
+  if (text.size() > group_name_bytes_max) {
+    call.refuse_value(name, text, "at most " + std::to_string(group_name_bytes_max) + " bytes");
+  }
   return std::string(text);
 }
 

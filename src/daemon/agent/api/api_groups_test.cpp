@@ -118,12 +118,12 @@ TEST_F(ApiGroupsTest, RefusesABodyThatIsNotAsItMustBeAndNamesTheField) {
 }
 
 TEST_F(ApiGroupsTest, RefusesNamesAndParametersThatAreNone) {
-  EXPECT_EQ(refused("PUT", "/v1/groups/a%20b/members/w1", {}, "", 400)["field"], "group");
+  EXPECT_EQ(refused("PUT", "/v1/groups/a%09b/members/w1", {}, "", 400)["field"], "group");
   EXPECT_EQ(refused("PUT", "/v1/groups/web/members/%2e%2E%2F", {}, "", 400)["field"], "id");
   EXPECT_EQ(refused("PUT", "/v1/groups/web/members/" + std::string(129, 'x'), {}, "", 400)["field"],
             "id");
   EXPECT_EQ(refused("GET", "/v1/groups/a%00b", {}, "", 400)["field"], "group");
-  EXPECT_EQ(refused("GET", "/v1/groups/a%20b/watch", {}, "", 400)["field"], "group");
+  EXPECT_EQ(refused("GET", "/v1/groups/a%09b/watch", {}, "", 400)["field"], "group");
   EXPECT_EQ(refused("PUT", member_path, {{"timeout", "1h"}}, "", 400)["field"], "timeout");
   EXPECT_EQ(refused("PUT", member_path, {{"ttl", "1s"}}, "", 400)["field"], "ttl");
   EXPECT_EQ(refused("DELETE", member_path, {{"cause", "boredom"}}, "", 400)["field"], "cause");

@@ -10,6 +10,7 @@
 #include <boost/describe/enum_to_string.hpp>
 
 #include "base/text.hpp"
+#include "client/election/ticket.hpp"
 #include "daemon/agent/api/call.hpp"
 #include "daemon/agent/api/hold_calls.hpp"
 #include "daemon/agent/api/member_audit.hpp"
@@ -33,8 +34,20 @@ http::Problem abandoned_join() {
   return not_allowed("a join needs a connection that stays open until the answer");
 }
 
+/// A hold names its entry by its ticket.
+void take_incarnation_from_ticket(Call& call, api::LeaseCall& given, const std::string& field) {
+  const auto ticket = election::parse_ticket(given.ticket, given.group, given.id);
+  if (ticket && given.incarnation == 0) {
+    given.incarnation = ticket->incarnation;
+  } else {
+    call.refuse_value(field, given.ticket,
+                      "the ticket of an answer for this group and id, without an incarnation");
+  }
+  given.ticket.clear();
+}
+
 /// For all actions but `hold`.
-void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place) {
+void check_lease_call(Call& call, api::LeaseCall& given, std::size_t place) {
   using Action = api::LeaseAction;
   const auto field = [place](const char* name) {
     return "calls[" + std::to_string(place) + "]." + name;
@@ -46,6 +59,13 @@ void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place
   if (!is_valid_name(given.id)) call.refuse_value(field("id"), given.id, name_rule);
   if (!given.claim.empty() && !is_valid_name(given.claim)) {
     call.refuse_value(field("claim"), given.claim, name_rule);
+  }
+  const bool sets_meta = given.action == Action::set_meta;
+  if (sets_meta && !given.ticket.empty())
+    take_incarnation_from_ticket(call, given, field("ticket"));
+  if (sets_meta != given.meta.has_value()) {
+    call.refuse(invalid_value("the action set_meta needs this field, and no other action has it",
+                              field("meta")));
   }
   if (given.incarnation == 0 && given.action != Action::read && given.action != Action::join) {
     call.refuse(
@@ -72,6 +92,7 @@ void add_to_batch(lease::Batch& batch, api::LeaseCall&& given) {
                    .has_lapsed = given.lapsed.value_or(false)};
   added.group = std::move(given.group);
   if (given.member) added.member = *std::move(given.member);
+  if (given.meta) added.member.meta = *std::move(given.meta);
   added.member.id = std::move(given.id);
   added.claim = std::move(given.claim);
   added.wants_witness = given.watch;

@@ -1,7 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <string>
 #include <utility>
 
+#include "base/text.hpp"
 #include "daemon/agent/api/agreement_json.hpp"
 #include "daemon/agent/api/call.hpp"
 #include "daemon/agent/api/member_audit.hpp"
@@ -91,13 +93,15 @@ void change_drain(ShardMap::WorkerState state, Call& call) {
   Groups* const groups = call.groups();
   const LeaseHolder worker{.group = call.group_name(), .id = call.member_id()};
   const Groups::Timeout timeout = call.timeout();
+  const auto successor = call.request.parameter("to");
+  if (successor && !is_valid_name(*successor)) call.refuse_value("to", *successor, name_rule);
   call.expect_no_body();
   if (call.is_refused) return;
   const auto answer = answer_with_change(call, worker.id);
   if (state == ShardMap::WorkerState::active) {
     return runtime::resume_member(*groups, worker, timeout, answer);
   }
-  runtime::drain_member(*groups, worker, timeout, answer);
+  runtime::drain_member(*groups, worker, std::string(successor.value_or("")), timeout, answer);
 }
 
 }  // namespace
@@ -110,7 +114,8 @@ void add_shard_routes(Routes& routes) {
   routes.add(api::watch_shards, std::bind_front(watch_shard_map, routes.stale_streams(),
                                                 std::make_shared<ShardMapHub>()));
   routes.add(api::release_shards, post_shard_release, write);
-  routes.add(api::drain_worker, std::bind_front(change_drain, draining), write);
+  routes.add(api::drain_worker, std::bind_front(change_drain, draining),
+             {.right = http::Right::write, .parameters = {"timeout", "to"}});
   routes.add(api::resume_worker, std::bind_front(change_drain, active), write);
 }
 

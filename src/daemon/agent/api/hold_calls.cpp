@@ -20,6 +20,7 @@ std::optional<Error> objection_to_hold(const api::LeaseCall& given) {
     return found("process", given.process, member::process_name_rule);
   }
   if (!given.shards.empty()) return invalid_option("shards", "a hold lists these in 'released'");
+  if (given.meta) return invalid_option("meta", "a hold gives this in 'member', or with set_meta");
   if (given.incarnation == 0 && given.claim.empty()) return std::nullopt;
   return invalid_option(given.claim.empty() ? "incarnation" : "claim",
                         "not for a hold, which has a random id and a ticket");
@@ -55,8 +56,7 @@ api::LeaseAnswer shown_hold(std::variant<election::Holding, election::HoldEnd> o
                                   .again_ms = whole_milliseconds(holding->again_after),
                                   .watched = holding->is_watched,
                                   .grants = std::move(holding->grants),
-                                  .leader = std::move(holding->leader),
-                                  .leader_plain = holding->is_leader_plain}};
+                                  .leader = std::move(holding->leader)}};
 }
 
 }  // namespace rollcall::agent

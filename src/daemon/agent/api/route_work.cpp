@@ -39,7 +39,7 @@ struct LeaseCallOutline {
   /// A holder reads as a part of some renewals.
   [[nodiscard]] Work work() const {
     if (action.starts_with(R"("renew")") || action.starts_with(R"("read")")) return Work::renewal;
-    if (action.starts_with(R"("join")")) return Work::write;
+    if (action.starts_with(R"("join")") || action.starts_with(R"("set_meta")")) return Work::write;
     if (!action.starts_with(R"("hold")") || gives_up) return Work::release;
     return has_ticket ? Work::renewal : Work::write;
   }

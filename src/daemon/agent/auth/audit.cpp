@@ -60,6 +60,12 @@ class AuditTicket final : public http::Responder::Ticket {
   http::Responder next_;
 };
 
+/// The name that a refusal quotes may have a semicolon of its own.
+std::string without_advice(const std::string& reason) {
+  const std::size_t limits = reason.rfind("; it is limited to names");
+  return reason.substr(0, limits == std::string::npos ? reason.find(';') : limits);
+}
+
 LogLine audit_line(const Token& token, const std::string& request) {
   LogLine line{.message = "audit"};
   line.fields["token"] = token.name.empty() ? "unnamed" : token.name;
@@ -138,7 +144,7 @@ void Audit::record_denial(const Token& token, const http::Request& request,
                           const std::string& reason) {
   auto line = begin_line(AuditKind::denied, token, request_text(request));
   if (!line) return;
-  line->fields.update({{"reason", reason.substr(0, reason.find(';'))}, {"status", 403}});
+  line->fields.update({{"reason", without_advice(reason)}, {"status", 403}});
   line->fields["peer"] = request.peer;
   log_->add(shortened_line(*std::move(line)));
 }

@@ -6,6 +6,8 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <format>
+#include <ranges>
 #include <sstream>
 #include <utility>
 
@@ -16,6 +18,7 @@
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "system/http/target.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -29,27 +32,44 @@ constexpr std::string_view also_readable = "+read:";
 constexpr std::array<NamedRole, 3> roles = {
     {{"read", Right::read}, {"write", Right::write}, {"operate", Right::operate}}};
 
+/// Every other byte of a prefix is written as %XX. So it is never taken for a separator, and a
+/// pattern such as "billing*" is an error.
+bool is_plain_in_prefix(char c) {
+  return std::string_view("abcdefghijklmnopqrstuvwxyz0123456789._-/:").contains(lower_case(c));
+}
+
+std::string encoded_prefix(const std::string& prefix) {
+  std::string text;
+  for (const char c : prefix) {
+    text += is_plain_in_prefix(c) ? std::string(1, c)
+                                  : std::format("%{:02X}", static_cast<unsigned char>(c));
+  }
+  return text;
+}
+
 /// Keeps empty prefixes, so that "write:" is an error and not an unlimited token.
-std::vector<std::string> split_prefixes(std::string_view text) {
-  std::vector<std::string> prefixes(1);
-  for (const char c : text) {
-    if (c == ',') {
-      prefixes.emplace_back();
-    } else {
-      prefixes.back() += c;
-    }
+std::optional<std::vector<std::string>> parse_prefixes(std::string_view text) {
+  const auto is_allowed = [](char c) { return is_plain_in_prefix(c) || c == '%' || c == ','; };
+  if (!std::ranges::all_of(text, is_allowed)) return std::nullopt;
+  if (text.empty()) return std::vector<std::string>(1);
+  std::vector<std::string> prefixes;
+  for (const auto part : std::views::split(text, ',')) {
+    auto prefix = http::percent_decode(std::string_view(part), http::Plus::literal);
+    if (!prefix) return std::nullopt;
+    prefixes.push_back(*std::move(prefix));
   }
   return prefixes;
 }
 
-NameScope parse_scope(Right role, std::string_view text) {
-  if (role == Right::read) return {.readable = split_prefixes(text)};
-  const std::size_t plus = text.find(also_readable);
-  NameScope scope{.writable = split_prefixes(text.substr(0, plus))};
-  if (plus != std::string_view::npos) {
-    scope.readable = split_prefixes(text.substr(plus + also_readable.size()));
-  }
-  return scope;
+std::optional<NameScope> parse_scope(Right role, std::string_view text) {
+  const std::size_t plus = role == Right::read ? std::string_view::npos : text.find(also_readable);
+  auto first = parse_prefixes(text.substr(0, plus));
+  if (!first) return std::nullopt;
+  if (role == Right::read) return NameScope{.readable = *std::move(first)};
+  if (plus == std::string_view::npos) return NameScope{.writable = *std::move(first)};
+  auto second = parse_prefixes(text.substr(plus + also_readable.size()));
+  if (!second) return std::nullopt;
+  return NameScope{.writable = *std::move(first), .readable = *std::move(second)};
 }
 
 std::string token_label(const Token& token) {
@@ -74,7 +94,13 @@ std::expected<Token, std::string> parse_token(std::string_view rights, std::istr
   token.right = role->second;
   token.label = token_label(token);
   if (colon != std::string_view::npos) {
-    token.scope = parse_scope(token.right, rights.substr(colon + 1));
+    auto scope = parse_scope(token.right, rights.substr(colon + 1));
+    if (!scope) {
+      return std::unexpected(
+          "invalid prefix; allowed: letters, digits, '.', '_', '-', '/', ':', and %XX for any "
+          "other byte, as `rollcall token create ROLE --prefix PREFIX` prints them");
+    }
+    token.scope = *std::move(scope);
   }
   if (std::string problem = problem_with_scope(token); !problem.empty()) {
     return std::unexpected(std::move(problem));
@@ -143,9 +169,10 @@ std::string problem_with_scope(const Token& token) {
 std::string token_line(const Token& token) {
   const NameScope& scope = token.scope;
   std::string line(role_text(token.right));
-  if (!scope.writable.empty()) line += ":" + joined(scope.writable, ",");
+  if (!scope.writable.empty()) line += ":" + joined(scope.writable, ",", encoded_prefix);
   if (!scope.readable.empty()) {
-    line.append(scope.writable.empty() ? ":" : also_readable).append(joined(scope.readable, ","));
+    line.append(scope.writable.empty() ? ":" : also_readable)
+        .append(joined(scope.readable, ",", encoded_prefix));
   }
   line += " " + token.hash;
   return token.name.empty() ? line : line + " " + printable(token.name);

@@ -12,7 +12,8 @@ namespace {
 
 TEST(TokenFile, ReadsTheLinesThatItWrites) {
   for (const char* const rights :
-       {"read", "operate", "read:billing", "write:billing,orders/,redbeat::+read:postgres,redis"}) {
+       {"read", "operate", "read:billing", "write:billing,orders/,redbeat::+read:postgres,redis",
+        "write:ann%40,a%2Cb%20+read:%2Bread:%25"}) {
     const std::string line = rights + (" " + seal::token_hash("abc")) + " billing team";
     const auto tokens = parse_tokens(line + " \r\n");
     ASSERT_TRUE(tokens.has_value()) << tokens.error();
@@ -20,11 +21,20 @@ TEST(TokenFile, ReadsTheLinesThatItWrites) {
   }
 }
 
+TEST(TokenFile, DecodesAPrefixOnceAndAfterSplitting) {
+  const auto tokens = parse_tokens("write:a%2Cb,%252F,x%2Bread:y " + seal::token_hash("abc"));
+
+  ASSERT_TRUE(tokens.has_value()) << tokens.error();
+  const NameScope& scope = tokens->begin()->second->scope;
+  EXPECT_THAT(scope.writable, testing::ElementsAre("a,b", "%2F", "x+read:y"));
+  EXPECT_THAT(scope.readable, testing::IsEmpty());
+}
+
 TEST(TokenFile, NeverReadsAMistypedLimitAsNoLimit) {
   for (const char* const rights :
        {"write:", "write:,", "write:billing,", "write:*", "write:billing*", "write:+read:db",
         "write:billing+read:", "read:db+read:billing", "operate:billing", "write: billing",
-        "write billing"}) {
+        "write billing", "write:%", "write:a%2", "write:%00", "write:%E6", "write:a+b"}) {
     const auto tokens = parse_tokens(rights + (" " + seal::token_hash("abc")));
     ASSERT_FALSE(tokens.has_value()) << rights;
     EXPECT_THAT(tokens.error(), testing::StartsWith("line 1: "));

@@ -24,7 +24,7 @@ AgreedFacts facts_of(const runtime::BackupHead& head, const registry::Registry& 
                     .is_possibly_old = head.is_possibly_old};
   for (const auto& [name, group] : registry.groups()) {
     if (name == registry::cluster_group || group.is_empty()) continue;
-    if (runtime::is_hidden_group(name)) continue;
+    if (runtime::is_hidden_group(registry, name)) continue;
     ++facts.groups;
     facts.clients += group.size();
   }
@@ -66,7 +66,7 @@ std::expected<std::string, Error> backup_json(const std::filesystem::path& file)
   if (!backup) return std::unexpected(backup.error());
   std::vector<Group> groups;
   for (const auto& [name, group] : backup->registry.groups()) {
-    if (runtime::is_hidden_group(name)) continue;
+    if (runtime::is_hidden_group(backup->registry, name)) continue;
     groups.push_back({.view = runtime::to_public(group.view()), .members = {}});
     for (const auto& [standing, member] : group.members()) {
       groups.back().members.push_back(runtime::to_public(member, name, backup->registry));

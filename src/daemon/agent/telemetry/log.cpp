@@ -20,6 +20,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/unicode_controls.hpp"
 #include "daemon/agent/api/api_json.hpp"
 
 namespace rollcall::agent {
@@ -51,7 +52,7 @@ bool is_bare(const std::string& text) {
 std::string one_line(std::string_view text) {
   std::string line(text);
   std::ranges::replace_if(line, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
-  return line;
+  return escape_unicode_controls(line);
 }
 
 std::string text_line(LogLevel level, std::string_view message, const LogFields& fields) {

@@ -223,12 +223,13 @@ void write_groups(MetricsText& out, const MetricsSample& sample) {
 }
 
 /// Bounds the number of series. Groups with workers keep their names first, and the rest are added
-/// up under a name that no group can have.
+/// up as "(other)". A group with that very name is among the rest, or its series would repeat.
 std::vector<runtime::ShardSummary> labelled_groups(std::vector<runtime::ShardSummary> groups) {
   constexpr std::size_t labelled_max = 100;
   if (groups.size() <= labelled_max) return groups;
-  std::ranges::stable_partition(groups, [](const auto& group) { return group.workers > 0; });
   runtime::ShardSummary rest{.group = "(other)"};
+  std::ranges::stable_partition(groups, [](const auto& group) { return group.workers > 0; });
+  std::ranges::stable_partition(groups, [&](const auto& one) { return one.group != rest.group; });
   for (const runtime::ShardSummary& group : std::span(groups).subspan(labelled_max)) {
     rest.count += group.count;
     rest.workers += group.workers;

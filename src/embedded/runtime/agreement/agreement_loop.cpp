@@ -364,10 +364,7 @@ void AgreementLoop::on_log(consensus::LogEvent event) {
     // Not from inside a turn of the engine that it ends.
     return post_weakly([ended = *ended](AgreementLoop& loop) { loop.leave_log(ended); });
   }
-  drive([&](Instant now) {
-    agreement_.set_wall_clock(now, std::chrono::system_clock::now());
-    agreement_.on_log(std::move(event), now, effects_);
-  });
+  drive([&](Instant now) { agreement_.on_log(std::move(event), now, effects_); });
 }
 
 void AgreementLoop::send(const std::string& to, consensus::Frame frame) {
@@ -436,22 +433,8 @@ void AgreementLoop::submit(registry::Action action, Duration timeout, OnResult d
   });
 }
 
-void AgreementLoop::submit_join(registry::Join join, std::string_view token_name, Duration timeout,
-                                OnResult done) {
-  const Instant now = io::current_instant();
-  agreement_.set_wall_clock(now, std::chrono::system_clock::now());
-  agreement_.set_origin(join, token_name, now);
-  submit(std::move(join), timeout, std::move(done));
-}
-
-void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, OnResult done) {
-  const consensus::RequestToken token = front_.next_token();
-  results_.emplace(token, Write{std::move(done)});
-  drive([&](Instant now) { front_.remove(token, removal, until(timeout, now), now, effects_); });
-}
-
-void AgreementLoop::end_lease(const consensus::Removal& removal) {
-  drive_in_this_log([this, removal](Instant now) { front_.end_lease(removal, now, effects_); });
+void AgreementLoop::end_lease(const registry::Dismiss& dismiss) {
+  drive_in_this_log([this, dismiss](Instant now) { front_.end_lease(dismiss, now, effects_); });
 }
 
 /// One job takes them all, because the queue of jobs could not hold one for each.

@@ -136,11 +136,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Each calls back once, later; never after a failure that the end of the loop is the cause of,
   /// which is given as no_leader.
   void submit(registry::Action action, Duration timeout, OnResult done);
-  /// The same with the join's origin.
-  void submit_join(registry::Join join, std::string_view token_name, Duration timeout,
-                   OnResult done);
-  /// Looks for a member that is not known here yet before it says that there is none.
-  void remove(const consensus::Removal& removal, Duration timeout, OnResult done);
   void submit_leader(const std::string& name, Duration timeout, OnResult done);
   [[nodiscard]] std::string why_not_leader(const std::string& name) const {
     return agreement_.why_not_leader(name);
@@ -164,17 +159,13 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] CopyBudget& copy_budget() { return copy_budget_; }
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
   /// Waits up to an hour for a majority. If this fails, the lease runs out.
-  void end_lease(const consensus::Removal& removal);
+  void end_lease(const registry::Dismiss& dismiss);
   /// As in consensus::Agreement.
   void report_lapse(const registry::MemberName& holder);
   /// As `rollcall restore` takes it.
   [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Only `Consistency::stored` may show registry() while the gate is closed.
   [[nodiscard]] const member::ReadGate& read_gate() const { return front_.gate(); }
-  /// As in member::AgreementFront.
-  [[nodiscard]] bool must_read_before(const registry::Join& join, Instant now) const {
-    return front_.must_read_before(join, now);
-  }
   /// Null while registry() must not be shown.
   [[nodiscard]] const registry::Registry* readable_registry() const {
     return !is_stopped_ && read_gate().is_open() ? &registry() : nullptr;
@@ -281,6 +272,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
   void note_changes(Instant now);
   void note_change(const registry::ViewDelta& delta, Instant now);
+  void note_drain(const registry::MemberName& member);
   void note_condemnation(const registry::Condemnation& condemnation, Instant now);
   void note_loss(const registry::Loss& loss, Instant now);
   void announce(const member::AgreementFront::News& news);
@@ -377,6 +369,7 @@ void AgreementLoop::drive(Input input) {
   if (is_stopped_) return;
   pacer_.on_input();
   const Instant now = io::current_instant();
+  agreement_.set_wall_clock(now, std::chrono::system_clock::now());
   input(now);
   note_changes(now);
   want_turn();

@@ -4,10 +4,9 @@
 #include <utility>
 #include <variant>
 
-#include "client/election/agent_side.hpp"
 #include "embedded/runtime/agreement/agreement_loop.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
-#include "protocol/registry/marks.hpp"
+#include "protocol/registry/upgrade/previous_commands.hpp"
 #include "system/io/process/clock.hpp"
 
 /// What the agreement asks for, and what readers see of it.
@@ -44,6 +43,7 @@ void AgreementLoop::note_changes(Instant now) {
       for (const registry::ViewDelta& delta : changed->changes) note_change(delta, now);
       for (const registry::Condemnation& one : changed->condemned) note_condemnation(one, now);
       for (const registry::Loss& loss : changed->losses) note_loss(loss, now);
+      for (const registry::MemberName& one : changed->drained) note_drain(one);
     } else if (std::holds_alternative<consensus::Reset>(effects_[noted_])) {
       calls_.emplace_back(read_again);
     }
@@ -51,10 +51,7 @@ void AgreementLoop::note_changes(Instant now) {
 }
 
 void AgreementLoop::note_change(const registry::ViewDelta& delta, Instant now) {
-  for (const registry::MemberName& one : election::drained_by(delta)) {
-    if (board_.positions.note(one)) calls_.emplace_back([this] { board_.positions.call_noted(); });
-  }
-  if (registry::is_group_of_marks(delta.group)) return;
+  if (registry::upgrade::is_hidden(registry(), delta.group)) return;
   if (board_.notes.size() > 0) {
     if (auto note = trace_.on_change(delta, registry().find(delta.group), now)) {
       calls_.emplace_back([this, found = *std::move(note)] { board_.notes.call(found); });
@@ -66,6 +63,10 @@ void AgreementLoop::note_change(const registry::ViewDelta& delta, Instant now) {
   if (!board_.changes.wants(delta.group)) return;
   const std::shared_ptr<const ViewChange> change = to_public(delta, registry());
   calls_.emplace_back([this, change] { board_.changes.call(change); });
+}
+
+void AgreementLoop::note_drain(const registry::MemberName& member) {
+  if (board_.positions.note(member)) calls_.emplace_back([this] { board_.positions.call_noted(); });
 }
 
 void AgreementLoop::note_condemnation(const registry::Condemnation& condemnation, Instant now) {

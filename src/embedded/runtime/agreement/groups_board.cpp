@@ -103,7 +103,8 @@ AgreementStatus GroupsBoard::status() const {
           .stuck_learners = std::move(stuck),
           .limits = limits_in(status),
           .cannot_apply = status.cannot_apply,
-          .outdated_absent = status.outdated_absent};
+          .outdated_absent = status.outdated_absent,
+          .registry_version = status.registry_version};
 }
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {

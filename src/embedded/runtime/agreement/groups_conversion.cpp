@@ -4,16 +4,16 @@
 
 #include <utility>
 
-#include "base/leading.hpp"
 #include "base/schema/errors.hpp"
 #include "base/text.hpp"
 #include "client/election/messages.hpp"
+#include "embedded/runtime/agreement/refusal_texts.hpp"
 #include "embedded/runtime/network/client_target.hpp"
+#include "protocol/registry/frozen/meta_keys.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/local_check.hpp"
-#include "protocol/registry/marks.hpp"
-#include "protocol/registry/origin.hpp"
 #include "protocol/registry/rules.hpp"
+#include "protocol/registry/upgrade/previous_commands.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -42,11 +42,6 @@ Error problem_error(const registry::SpecProblem& problem, const registry::Member
                     const std::string& group) {
   return invalid_option(problem.field,
                         found_text(spec, group, problem.field) + std::string(problem.allowed));
-}
-
-std::optional<registry::SpecProblem> problem_with_clients_group(std::string_view group) {
-  if (!registry::is_group_of_marks(group)) return registry::problem_with_group_name(group);
-  return registry::SpecProblem{"group", "another name, because rollcall itself uses this one"};
 }
 
 registry::CheckKind to_kind(CheckType type) {
@@ -91,13 +86,22 @@ registry::Check to_check(const GroupMemberSpec& member) {
   return check;
 }
 
+/// A program may pass on the keys that an agent of release 0.4 has shown it.
+registry::Meta to_meta(const Tags& given) {
+  registry::Meta meta;
+  meta.reserve(given.size());
+  for (const auto& [key, value] : given) {
+    if (!registry::frozen::is_key_of_field(key)) meta.push_back({key, value});
+  }
+  return meta;
+}
+
 registry::MemberSpec to_spec(const GroupMemberSpec& member) {
   registry::MemberSpec spec;
   spec.id = member.id;
   spec.address = member.address;
   spec.ttl = member.ttl;
-  spec.meta.reserve(member.meta.size());
-  for (const auto& [key, value] : member.meta) spec.meta.push_back({key, value});
+  spec.meta = to_meta(member.meta);
   spec.check = to_check(member);
   return spec;
 }
@@ -134,8 +138,8 @@ GroupMemberSpec public_spec(const registry::MemberSpec& spec) {
   member.id = spec.id;
   member.address = spec.address;
   member.ttl = spec.ttl;
+  member.ends_with_member = !spec.ends_with.empty();
   for (const registry::MetaEntry& entry : spec.meta) {
-    if (entry.key == claim_meta_key || entry.key == registry::origin_meta_key) continue;
     member.meta.emplace_hint(member.meta.end(), entry.key, entry.value);
   }
   const auto local = registry::parse_local_check(spec.check);
@@ -147,77 +151,6 @@ GroupMemberSpec public_spec(const registry::MemberSpec& spec) {
   member.check.timeout = check.timeout;
   member.check.misses = check.misses;
   return member;
-}
-
-/// Why a command that was committed changed nothing.
-Error error_of_status(registry::Status status, const std::string& group, const std::string& id) {
-  using registry::Status;
-  const auto full = [](std::string message) {
-    return Error{ErrorCode::not_allowed, std::move(message), "group"};
-  };
-  switch (status) {
-    case Status::no_such_group:
-      return unknown_group(group);
-    case Status::lease_renewed:
-      return {ErrorCode::not_allowed, "'" + id + "' has just joined again; try again", "id"};
-    case Status::too_many_groups:
-      return full("no more groups can be in use at once: the limit is " +
-                  std::to_string(registry::groups_max) + "; release locks");
-    case Status::too_many_members:
-      return full("all groups together have " + std::to_string(registry::members_max) +
-                  " members, which is the limit; have some leave");
-    case Status::group_full:
-      return full("the group '" + group + "' has " +
-                  std::to_string(registry::members_per_group_max) +
-                  " members, which is the limit; join another one");
-    case Status::registry_full:
-      return full("the details of all members together would exceed " +
-                  std::to_string(registry::content_bytes_max >> 20U) +
-                  " MiB, which is the limit; use less meta, or have some leave");
-    case Status::other_terms:
-      return full("the group '" + group + "' has other terms");
-    case Status::id_in_use:
-      return {ErrorCode::name_in_use,
-              "'" + id + "' is a worker of '" + group +
-                  "' already; renew its lease with a heartbeat, or wait for that lease to end",
-              "id"};
-    case Status::too_many_shards:
-      return full("all groups together would have more than " +
-                  std::to_string(registry::shards_max) + " shards, or more than " +
-                  std::to_string(registry::sharded_groups_max) +
-                  " groups would have shards; these are the limits");
-    case Status::too_many_requests:
-      return {
-          ErrorCode::overloaded, "too many requests of this agent are in progress; try again", {}};
-    case Status::unknown_session:
-    case Status::already_answered:
-    case Status::malformed:
-      return {ErrorCode::timeout,
-              "it is unknown whether this took effect; read the group and retry if needed",
-              {}};
-    case Status::done:
-    case Status::unchanged:
-    case Status::no_such_member:
-    case Status::stale_life:
-    case Status::removed_life:
-      break;
-  }
-  return unknown_client(group, id);
-}
-
-std::string drained_text(const std::string& group, const std::string& id) {
-  return id + " was drained from " + group +
-         "; it must stop its work and leave, and can then join again";
-}
-
-Error other_terms_error(const std::string& group, const registry::Terms& terms) {
-  const std::string has = terms.shards > 0
-                              ? std::to_string(terms.shards) + " shards"
-                              : "a limit of " + std::to_string(terms.limit) + " and no shards";
-  return {ErrorCode::not_allowed,
-          "the group '" + group + "' has " + has +
-              "; that can change only when all its members have left",
-          terms.shards > 0 ? "shards" : "limit"};
 }
 
 registry::Terms to_terms(const GroupMemberSpec& member) {
@@ -260,7 +193,7 @@ std::expected<registry::Join, Error> checked_join(const std::string& group,
                        "only a check of a service has this field, not one of a client in a group"));
   }
   registry::Join join{.group = group, .member = to_spec(member), .terms = to_terms(member)};
-  if (const auto problem = problem_with_clients_group(group)) {
+  if (const auto problem = registry::problem_with_group_name(group)) {
     return std::unexpected(problem_error(*problem, join.member, group));
   }
   if (const auto problem = registry::problem_with(join.member)) {
@@ -278,6 +211,13 @@ std::expected<registry::Join, Error> checked_join(const std::string& group,
     return std::unexpected(std::move(*error));
   }
   return join;
+}
+
+std::expected<registry::Meta, Error> checked_meta(const Tags& meta) {
+  registry::Meta entries = to_meta(meta);
+  const auto problem = registry::problem_with(entries);
+  if (problem) return std::unexpected(problem_error(*problem, {}, {}));
+  return entries;
 }
 
 std::expected<void, Error> tie_to_host(registry::Check& check, const std::string& member,
@@ -334,7 +274,7 @@ std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
 std::expected<void, Error> check_client(const std::string& group, const std::string& id) {
   registry::MemberSpec spec;
   spec.id = id;
-  if (const auto problem = problem_with_clients_group(group)) {
+  if (const auto problem = registry::problem_with_group_name(group)) {
     return std::unexpected(problem_error(*problem, spec, group));
   }
   if (const auto problem = registry::problem_with_id(id)) {
@@ -348,8 +288,8 @@ std::expected<void, Error> check_removal(const std::string& group, const std::st
   return check_client(std::string(registry::default_group), id);
 }
 
-bool is_hidden_group(std::string_view group) {
-  return registry::is_group_of_marks(group);
+bool is_hidden_group(const registry::Registry& registry, std::string_view group) {
+  return registry::upgrade::is_hidden(registry, group);
 }
 
 GroupMember to_public(const registry::Member& member, std::string_view group,
@@ -360,11 +300,10 @@ GroupMember to_public(const registry::Member& member, std::string_view group,
   if (is_looked_after) {
     shown.responsible = registry.responsible(group, member.spec.id(), member.spec.check());
   }
-  if (const auto origin = registry::origin_of(member.spec)) {
-    shown.agent = origin->agent;
-    shown.token_name = origin->token_name;
-    shown.joined_at = origin->joined_at;
-  }
+  const registry::Origin origin = member.spec.origin();
+  shown.agent = origin.agent;
+  shown.token_name = origin.token_name;
+  shown.joined_at = origin.joined_at;
   return shown;
 }
 
@@ -410,44 +349,18 @@ std::shared_ptr<const ViewChange> to_public(const registry::ViewDelta& delta,
 }
 
 std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
-                                              const std::string& group, const std::string& id) {
+                                              const std::string& group, const std::string& id,
+                                              const registry::Registry& registry) {
   using registry::Status;
   if (result.status != Status::done && result.status != Status::unchanged) {
-    return std::unexpected(error_of_status(result.status, group, id));
+    return std::unexpected(refusal_error(result.status, group, id, registry.find(group)));
   }
   return GroupOutcome{.changed = result.status == Status::done,
                       .group = result.group.empty() ? group : result.group,
                       .view = result.number,
                       .leads = false,
+                      .incarnation = result.incarnation,
                       .token_name = result.token_name};
-}
-
-std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
-                                              const std::string& group, const std::string& id,
-                                              const consensus::Agreement& agreement) {
-  using registry::Status;
-  if (result.status == Status::done) return to_outcome(result, group, id);
-  const registry::Group* const found = agreement.registry().find(group);
-  if (result.status == Status::other_terms && found != nullptr) {
-    return std::unexpected(other_terms_error(group, found->terms()));
-  }
-  if (result.status == Status::id_in_use && (found == nullptr || found->terms().shards == 0)) {
-    const registry::Member* const member = found == nullptr ? nullptr : found->find(id);
-    if (member != nullptr && registry::is_drained(agreement.registry(), group, *member)) {
-      return std::unexpected(Error{ErrorCode::name_in_use, drained_text(group, id), "id"});
-    }
-    return std::unexpected(Error{ErrorCode::name_in_use,
-                                 id + " is in " + group + " already; waiting for its lease to end",
-                                 "id"});
-  }
-  if (result.status == Status::group_full && found != nullptr && found->terms().shards > 0) {
-    return std::unexpected(Error{ErrorCode::not_allowed,
-                                 "the group '" + group + "' has " +
-                                     std::to_string(registry::workers_per_group_max) +
-                                     " workers, which is the limit",
-                                 "group"});
-  }
-  return to_outcome(result, group, id);
 }
 
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
@@ -471,7 +384,7 @@ std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
                   "' is running out: it was removed, or did not release its shards in time",
               "id"});
   }
-  if (member != nullptr && registry::is_drained(registry, group, *member)) {
+  if (member != nullptr && member->state.is_drained) {
     return std::unexpected(Error{ErrorCode::unknown_member, drained_text(group, id),
                                  std::string(election::drained_field)});
   }

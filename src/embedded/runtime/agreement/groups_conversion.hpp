@@ -10,6 +10,7 @@
 #include "protocol/consensus/coordinator/agreement.hpp"
 #include "protocol/registry/registry.hpp"
 #include "rollcall/groups.hpp"
+#include "rollcall/member.hpp"
 
 /// Between the registry's words and those of the embedding API.
 namespace rollcall::runtime {
@@ -18,6 +19,8 @@ namespace rollcall::runtime {
 ///         is given back keeps every rule of the registry.
 std::expected<registry::Join, Error> checked_join(const std::string& group,
                                                   const GroupMemberSpec& member);
+/// Errors: invalid_option.
+std::expected<registry::Meta, Error> checked_meta(const Tags& meta);
 /// Ties the check of a loopback address to the member that takes the join, and to its host. A
 /// cluster that is on loopback itself has only one host, so there the check stays as it is.
 ///
@@ -35,7 +38,7 @@ std::expected<void, Error> check_client(const std::string& group, const std::str
 std::expected<void, Error> check_removal(const std::string& group, const std::string& id);
 
 /// Whether rollcall keeps its own records in it, so that no list shows it.
-bool is_hidden_group(std::string_view group);
+bool is_hidden_group(const registry::Registry& registry, std::string_view group);
 
 GroupMember to_public(const registry::Member& member, std::string_view group,
                       const registry::Registry& registry);
@@ -52,13 +55,10 @@ std::shared_ptr<const ViewChange> to_public(const registry::ViewDelta& delta,
                                             const registry::Registry& registry,
                                             MembersTold told = MembersTold::if_few);
 
-/// What a committed request did.
-std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
-                                              const std::string& group, const std::string& id);
-/// The same, with the details that only the agreement has.
+/// What a committed request did. The registry gives the details of a refusal.
 std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
                                               const std::string& group, const std::string& id,
-                                              const consensus::Agreement& agreement);
+                                              const registry::Registry& registry);
 
 /// The registry reports clients that have no lease to renew.
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,

@@ -153,7 +153,7 @@ TEST_F(GroupsConversionTest, AnOutcomeSaysWhatBecameOfTheRequest) {
     registry::Result result;
     result.status = status;
     result.number = 7;
-    return to_outcome(result, "workers", "w1"_id);
+    return to_outcome(result, "workers", "w1"_id, registry::Registry({7, 7}));
   };
   using registry::Status;
 

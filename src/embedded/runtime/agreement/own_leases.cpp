@@ -7,12 +7,14 @@
 #include <cstdio>
 #include <fstream>
 #include <mutex>
+#include <optional>
 #include <sstream>
 #include <utility>
 
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/text.hpp"
 #include "client/lease/tether.hpp"
 #include "embedded/runtime/storage/store.hpp"
 #include "system/io/process/durable_file.hpp"
@@ -20,6 +22,22 @@
 #include "system/os/proc.hpp"
 
 namespace rollcall::runtime {
+namespace {
+
+/// Reads "GROUP ID INCARNATION" from its end, because only the group can have spaces.
+std::optional<registry::MemberName> parse_holder(const std::string& line) {
+  const std::size_t id_end = line.rfind(' ');
+  if (id_end == std::string::npos || id_end == 0) return std::nullopt;
+  const std::size_t group_end = line.rfind(' ', id_end - 1);
+  if (group_end == std::string::npos) return std::nullopt;
+  registry::MemberName holder;
+  holder.group = line.substr(0, group_end);
+  std::istringstream rest(line.substr(group_end));
+  if (!(rest >> holder.id >> holder.incarnation)) return std::nullopt;
+  return holder;
+}
+
+}  // namespace
 
 /// The note on the disk, shared with the writer and with threads that start children.
 class OwnLeases::File {
@@ -95,7 +113,7 @@ OwnLeases::OwnLeases(const std::filesystem::path& directory) {
 }
 
 void OwnLeases::read_earlier() {
-  constexpr std::size_t line_bytes_max = 300;
+  constexpr std::size_t line_bytes_max = group_name_bytes_max + 200;
   const ByteVector bytes = io::read_file(file_, count_max * line_bytes_max).value_or(ByteVector());
   const std::string_view text = as_text(bytes);
   const std::string_view body = text.substr(text.find('\n') + 1);
@@ -104,8 +122,8 @@ void OwnLeases::read_earlier() {
   member::LockName lock;
   words >> lock.boot >> lock.device >> lock.inode >> earlier_log_;
   if (!member::proves_end(lock_, lock)) return;
-  for (registry::MemberName one; words >> one.group >> one.id >> one.incarnation;) {
-    earlier_.insert(one);
+  for (std::string line; std::getline(words, line);) {
+    if (auto holder = parse_holder(line)) earlier_.insert(*std::move(holder));
   }
 }
 

@@ -30,7 +30,7 @@ class SharedCopies {
     std::uint64_t view = 0;
     std::uint64_t cluster_view = 0;  // decides who is responsible for a member
     std::optional<Duration> stale_for;
-    std::uint64_t drains_view = 0;  // of the group of those marks
+    std::size_t drained = 0;  // a drain makes no view
 
     bool operator==(const Version&) const = default;
   };

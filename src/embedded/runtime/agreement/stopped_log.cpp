@@ -6,12 +6,12 @@
 #include <system_error>
 #include <utility>
 
+#include "base/check.hpp"
 #include "base/schema/errors.hpp"
 #include "embedded/runtime/agreement/vote_probe.hpp"
 #include "protocol/consensus/replica/log_id.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/limits.hpp"
-#include "protocol/registry/marks.hpp"
 #include "system/io/process/clock.hpp"
 #include "system/io/process/random_seed.hpp"
 #include "system/os/durable.hpp"
@@ -32,13 +32,16 @@ consensus::LogId draw_log(const consensus::LogId& earlier, raft::VoterId voter,
 }
 
 /// That the numbers of `lost` are not given again, as a command. Two copies that are made in the
-/// same second do not get the same numbers either.
-registry::Renumber renumber_after(const consensus::LogId& lost, std::chrono::seconds since_1970) {
+/// same second do not get the same numbers either. It also switches an older registry to the
+/// present version, whose drains and ages outlast the new numbers.
+ByteVector renumber_after(const consensus::LogId& lost, std::chrono::seconds since_1970) {
   const std::uint64_t apart = random_seed() % (registry::renumber_step / 2);
-  return {
+  const registry::Renumber renumber{
       .floor = std::min(registry::renumber_floor(since_1970) + apart, registry::renumber_floor_max),
       .log = lost,
       .is_led = false};
+  return registry::encode(
+      {.request = {}, .action = renumber, .time = std::chrono::system_clock::now()});
 }
 
 std::vector<Address> addresses_of(const registry::Registry& registry, const std::string& name,
@@ -147,13 +150,10 @@ std::expected<std::filesystem::path, Error> StoppedLog::go_on_alone(
                     .term = term,
                     .kind = raft::EntryKind::membership,
                     .payload = raft::encode(alone)}};
-  for (const ByteVector& command : registry::renumber_with_marks(
-           whole_.registry, renumber_after(old, since_1970), raft::number(term))) {
-    store.entries.push_back({.index = raft::next(store.entries.back().index),
-                             .term = term,
-                             .kind = raft::EntryKind::command,
-                             .payload = command});
-  }
+  store.entries.push_back({.index = raft::next(store.entries.back().index),
+                           .term = term,
+                           .kind = raft::EntryKind::command,
+                           .payload = renumber_after(old, since_1970)});
   const std::vector<RaftWrite> writes = {std::move(store),
                                          consensus::KeepLog{draw_log(old, self, since_1970)}};
   if (auto written = raft_store_.write(writes); !written) return std::unexpected(written.error());
@@ -207,8 +207,10 @@ std::expected<void, Error> restore_log(const Backup& backup, const std::filesyst
   if (!registry) return std::unexpected(storage_error("the backup is damaged"));
   registry->set_cluster(agreed_cluster_id(cluster));
   const raft::VoterId self = store->voter();
-  registry::renumber_with_marks(*registry, renumber_after(backup.head.log, since_1970),
-                                registry->term() + 1);
+  const ByteVector renumber = renumber_after(backup.head.log, since_1970);
+  const auto applied = registry->apply(
+      {.term = registry->term() + 1, .index = registry->index() + 1, .command = renumber});
+  ROLLCALL_CHECK(applied.has_value());
   const raft::Position last = {.term = raft::Term{registry->term()},
                                .index = raft::Index{registry->index()}};
   const ByteVector snapshot = registry->snapshot();

@@ -6,15 +6,11 @@
 #include <array>
 #include <iterator>
 #include <memory>
-#include <set>
 #include <utility>
 
-#include "client/election/agent_side.hpp"
 #include "embedded/runtime/embedding/groups_copies.hpp"
 #include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
-#include "protocol/registry/marks.hpp"
-#include "protocol/registry/origin.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -28,15 +24,11 @@ bool is_asked_for(const GroupQuery& query, std::string_view name, std::string_vi
          (!query.may_read || query.may_read(name));
 }
 
-registry::Origin known_origin(const registry::Member& member) {
-  return registry::origin_of(member.spec).value_or(registry::Origin());
-}
-
 /// Plain members take no turns, so those behind the first do not wait.
 std::size_t waiters_in(const registry::Group& group) {
   const registry::Terms terms = group.terms();
   if (terms.shards > 0 || group.size() <= terms.limit) return 0;
-  if (terms.is_plain() && election::is_plain_member(group.leader()->spec)) return 0;
+  if (!group.takes_turns()) return 0;
   return group.size() - terms.limit;
 }
 
@@ -67,7 +59,6 @@ class ListingCopy {
   /// True: it has answered.
   bool step(AgreementLoop& loop) {
     const auto& groups = loop.registry().groups();
-    if (!drained_) note_drained(loop.registry());
     std::size_t work = 0;
     for (auto at = groups.lower_bound(next_);
          at != groups.end() && at->first.starts_with(query_.prefix); ++at) {
@@ -87,44 +78,35 @@ class ListingCopy {
  private:
   enum class Rank : std::uint8_t { fault, drain, waiters, in_use, empty };
 
-  void note_drained(const registry::Registry& registry) {
-    drained_.emplace();
-    const auto* const marks = registry.find(registry::group_of_marks(registry::MarkKind::drain));
-    if (marks == nullptr) return;
-    for (const auto& [standing, mark] : marks->members()) {
-      const registry::MemberName target = registry::target_of_mark(mark.spec);
-      if (registry.find_member(target) != nullptr) drained_->insert(target.group);
-    }
-  }
-
   void visit(const registry::Group& group, const consensus::Agreement& agreement) {
     const std::string& name = group.name();
     const bool needs_leader = !query_.search.empty() && !group.is_empty();
     if (!is_asked_for(query_, name, needs_leader ? group.leader()->spec.id() : "") ||
-        registry::is_group_of_marks(name) || (!query_.agent.empty() && !has_agent(group))) {
+        is_hidden_group(agreement.registry(), name) ||
+        (!query_.agent.empty() && !has_agent(group))) {
       return;
     }
     ++listing_.total;
     const std::string_view problem = problem_of(group, agreement);
     std::vector<GroupRow>& rows = ranks_.at(std::to_underlying(rank_of(group, problem)));
-    if (rows.size() < query_.limit) rows.push_back(row_of(group, problem, agreement));
+    if (rows.size() < query_.limit) rows.push_back(row_of(group, problem));
   }
 
   bool has_agent(const registry::Group& group) {
     if (!group.may_have_lease_of(query_.agent) && !group.may_have_lease_of("")) return false;
     bool is_found = false;
     for (const auto& [standing, member] : group.members()) {
-      const std::string_view agent = known_origin(member).agent;
+      const std::string_view agent = member.spec.origin().agent;
       is_found = is_found || agent == query_.agent;
       if (agent.empty() && member.spec.ttl() > Duration::zero()) ++listing_.unknown_leases;
     }
     return is_found;
   }
 
-  [[nodiscard]] std::string_view problem_of(const registry::Group& group,
-                                            const consensus::Agreement& agreement) const {
+  static std::string_view problem_of(const registry::Group& group,
+                                     const consensus::Agreement& agreement) {
     if (group.terms().shards > 0) return problem_of_shards(group, agreement);
-    return drained_ && drained_->contains(group.name()) ? "draining" : "";
+    return group.drained_count() > 0 ? "draining" : "";
   }
 
   [[nodiscard]] Rank rank_of(const registry::Group& group, std::string_view problem) const {
@@ -134,8 +116,7 @@ class ListingCopy {
     return waiters_in(group) > 0 ? Rank::waiters : Rank::in_use;
   }
 
-  [[nodiscard]] GroupRow row_of(const registry::Group& group, std::string_view problem,
-                                const consensus::Agreement& agreement) const {
+  [[nodiscard]] GroupRow row_of(const registry::Group& group, std::string_view problem) const {
     GroupRow row{.name = group.name(),
                  .view = group.number(),
                  .size = static_cast<std::uint32_t>(group.size()),
@@ -144,18 +125,18 @@ class ListingCopy {
                  .waiters = static_cast<std::uint32_t>(waiters_in(group)),
                  .problem = problem};
     if (group.is_empty()) return row;
-    const registry::Origin origin = known_origin(*group.leader());
+    const registry::Origin origin = group.leader()->spec.origin();
     row.leader = group.leader()->spec.id();
     row.agent = origin.agent;
     row.token_name = origin.token_name;
-    row.held_since = agreement.held_since(group, *group.leader());
+    row.held_since = group.held_since(*group.leader());
     if (row.waiters > 0) {
       const auto first = std::next(group.members().begin(), row.limit);
-      row.waiting_since = known_origin(first->second).joined_at;
+      row.waiting_since = first->second.spec.origin().joined_at;
     }
     if (query_.agent.empty()) return row;
     for (const auto& [standing, member] : group.members()) {
-      if (known_origin(member).agent != query_.agent) continue;
+      if (member.spec.origin().agent != query_.agent) continue;
       if (row.ids.size() < GroupRow::ids_max) row.ids.emplace_back(member.spec.id());
       const bool holds = group.shards() == nullptr
                              ? row.waiters == 0 || group.is_holder(member)
@@ -175,8 +156,7 @@ class ListingCopy {
   }
 
   GroupQuery query_;
-  std::string next_;                              // the name at which the next slice begins
-  std::optional<std::set<std::string>> drained_;  // the groups with a drained lease
+  std::string next_;  // the name at which the next slice begins
   std::array<std::vector<GroupRow>, std::to_underlying(Rank::empty) + 1> ranks_;
   GroupListing listing_;
 };

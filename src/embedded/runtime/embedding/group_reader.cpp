@@ -5,7 +5,7 @@
 #include "embedded/runtime/embedding/groups_copies.hpp"
 #include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
-#include "protocol/registry/marks.hpp"
+#include "protocol/registry/frozen/marks.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -71,10 +71,8 @@ void read_shared(AgreementLoop& loop, const std::string& group, Consistency cons
   using Tenths = std::chrono::duration<std::int64_t, std::deci>;
   std::optional<Duration> age = age_of_read(loop, consistency);
   if (age) age = std::chrono::ceil<Tenths>(*age);
-  const registry::Group* const drains =
-      loop.registry().find(registry::group_of_marks(registry::MarkKind::drain));
   const SharedCopies::Version version{found->number(), loop.registry().cluster().number(), age,
-                                      drains == nullptr ? 0 : drains->number()};
+                                      found->drained_count()};
   loop.copies().read({group, consistency}, version, io::current_instant(), copy, done);
 }
 
@@ -104,9 +102,10 @@ void GroupReader::totals(const Groups::Callback<GroupTotals>& done) const {
   const auto count = [](AgreementLoop& here, const auto& answer) {
     const registry::Usage used = here.registry().usage();
     GroupTotals totals{used.groups - 1, used.members - used.cluster_members};
-    for (const auto kind : registry::all_mark_kinds) {
-      const registry::Group* const marks = here.registry().find(registry::group_of_marks(kind));
-      if (marks != nullptr) totals = {totals.groups - 1, totals.members - marks->size()};
+    for (const std::string_view name : registry::frozen::groups_of_marks) {
+      const registry::Group* const marks = here.registry().find(name);
+      if (marks == nullptr || !is_hidden_group(here.registry(), name)) continue;
+      totals = {totals.groups - 1, totals.members - marks->size()};
     }
     answer(totals);
   };

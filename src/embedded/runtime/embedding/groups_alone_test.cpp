@@ -66,7 +66,7 @@ TEST_F(OneVoterTest, SaysWhichFieldIsWrongBeforeAnythingIsProposed) {
   wordy.meta["key"] = std::string(2000, 'x');
 
   const auto commit = a_.groups()->status().commit;
-  EXPECT_EQ(field_of("no group", client("w")), "group");
+  EXPECT_EQ(field_of("no\tgroup", client("w")), "group");
   EXPECT_EQ(field_of("cluster", client("w")), "group");
   EXPECT_EQ(field_of("workers", client("no id")), "id");
   EXPECT_EQ(field_of("workers", client("w", 1ms)), "ttl");

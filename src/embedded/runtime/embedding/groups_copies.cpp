@@ -10,7 +10,6 @@
 #include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
 #include "protocol/member/log/stale_guard.hpp"
-#include "protocol/registry/marks.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -61,8 +60,8 @@ struct GroupCopy {
       const registry::Member* const member =
           group == nullptr ? nullptr : group->find(shown.spec.id);
       if (member == nullptr || member->since != shown.since) continue;
-      shown.held_since = loop.agreement().held_since(*group, *member);
-      shown.is_draining = registry::is_draining(loop.registry(), *group, *member);
+      shown.held_since = group->held_since(*member);
+      shown.is_draining = group->is_draining(*member);
     }
     if (end < members.size()) return false;
     done(std::move(result));
@@ -111,7 +110,7 @@ struct ViewsCopy {
     const auto& groups = loop.registry().groups();
     auto at = views.empty() ? groups.begin() : groups.upper_bound(views.back().group);
     for (std::size_t copied = 0; copied < copy_slice_max && at != groups.end(); ++at) {
-      if (registry::is_group_of_marks(at->first)) continue;
+      if (is_hidden_group(loop.registry(), at->first)) continue;
       views.push_back(to_public(at->second.view()));
       copied += 1 + at->second.size();
     }
@@ -129,7 +128,7 @@ struct SummariesCopy {
     const auto& groups = loop.registry().groups();
     auto at = list.empty() ? groups.begin() : groups.upper_bound(list.back().name);
     for (std::size_t copied = 0; copied < copy_slice_max && at != groups.end(); ++at, ++copied) {
-      if (!registry::is_group_of_marks(at->first)) list.push_back(summary_of(at->second));
+      if (!is_hidden_group(loop.registry(), at->first)) list.push_back(summary_of(at->second));
     }
     if (at != groups.end()) return false;
     done(std::move(list));

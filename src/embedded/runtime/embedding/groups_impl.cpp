@@ -5,18 +5,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/leading.hpp"
 #include "base/schema/errors.hpp"
 #include "base/text.hpp"
 #include "client/election/agent_side.hpp"
 #include "client/election/position.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
-#include "embedded/runtime/embedding/drain_service.hpp"
 #include "embedded/runtime/embedding/founding_result.hpp"
 #include "embedded/runtime/embedding/groups_copies.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
-#include "protocol/registry/marks.hpp"
-#include "protocol/registry/origin.hpp"
 #include "protocol/registry/registry.hpp"
 #include "system/io/process/clock.hpp"
 
@@ -75,21 +71,16 @@ namespace {
 
 using consensus::RequestFailure;
 
-/// What the answer to a write becomes for its asker.
-template <class Done>
-AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::string id,
-                                   Done done) {
-  return [&loop, group = std::move(group), id = std::move(id),
-          done = std::move(done)](std::expected<registry::Result, RequestFailure> result) {
-    if (!result) return done(std::unexpected(failure_error(loop, result.error())));
-    auto outcome = to_outcome(*result, group, id, loop.agreement());
-    if (outcome) {
-      const registry::Group* const found = loop.registry().find(outcome->group);
-      const registry::Member* const member = found == nullptr ? nullptr : found->find(id);
-      outcome->leads = member != nullptr && found->is_holder(*member);
-      if (outcome->changed && member != nullptr && member->since == outcome->view) {
-        outcome->incarnation = outcome->view;
-      }
+using DismissReason = registry::Dismiss::Reason;
+
+/// Adds what only a join tells.
+Groups::Callback<GroupOutcome> with_position(AgreementLoop& loop, std::string id,
+                                             Groups::Callback<GroupOutcome> done) {
+  return [&loop, id = std::move(id), done = std::move(done)](auto outcome) {
+    const registry::Group* const found = outcome ? loop.registry().find(outcome->group) : nullptr;
+    if (const registry::Member* const member = found == nullptr ? nullptr : found->find(id)) {
+      outcome->leads = found->is_holder(*member);
+      if (outcome->changed && member->since == outcome->view) outcome->incarnation = outcome->view;
     }
     done(std::move(outcome));
   };
@@ -121,15 +112,15 @@ std::expected<GroupOutcome, Error> after_heartbeat(
   // A member leads until it goes, so an old view that has it first is still right.
   if (const registry::Member* const member = loop.registry().find_member(name)) {
     const registry::Group& group = *loop.registry().find(name.group);
-    // It was drained after the renewal, and may be evicted as a waiter.
-    if (registry::is_drained(loop.registry(), name.group, *member)) {
+    // It was drained after the renewal.
+    if (member->state.is_drained) {
       return std::unexpected(
           to_heartbeat_answer(registry::Heartbeat::expiring, loop.registry(), name).error());
     }
     outcome.view = group.number();
     outcome.leads = group.is_holder(*member);
-    const auto origin = process.empty() ? std::nullopt : registry::origin_of(member->spec);
-    if (origin) outcome.token_name = origin->token_name;
+    const auto origin = process.empty() ? registry::Origin() : member->spec.origin();
+    if (origin != registry::Origin()) outcome.token_name = origin.token_name;
     if (group.shards() != nullptr) {
       outcome.shards = election::position_in(loop.registry(), name).shards;
     }
@@ -152,46 +143,6 @@ void send_renewal(AgreementLoop& loop, election::Renewal renewal, std::string pr
                  });
 }
 
-/// The copy must be up to date if the join may change an entry.
-void submit_join(AgreementLoop& loop, registry::Join join, const std::string& token_name,
-                 Duration timeout, AgreementLoop::OnResult done) {
-  if (election::would_renew_drained(join, loop.registry())) {
-    return done(registry::Result{.status = registry::Status::id_in_use, .group = {}});
-  }
-  election::keep_lease(join, loop.registry());
-  loop.submit_join(std::move(join), token_name, timeout, std::move(done));
-}
-
-/// A join waits for a read if it depends on the entry that has its id, which may have changed by
-/// now.
-void join_when_known(AgreementLoop& loop, registry::Action action, const std::string& token_name,
-                     Duration timeout, AgreementLoop::OnResult done) {
-  auto& join = std::get<registry::Join>(action);
-  if (!loop.must_read_before(join, io::current_instant()) &&
-      !election::would_renew_drained(join, loop.registry())) {
-    return submit_join(loop, std::move(join), token_name, timeout, std::move(done));
-  }
-  submit_after_read(
-      loop, timeout, std::move(done),
-      [&loop, join = std::move(join), token_name](Duration left, auto answer) mutable {
-        submit_join(loop, std::move(join), token_name, left, std::move(answer));
-      });
-}
-
-void dismiss(const std::shared_ptr<AgreementLoop>& shared, const LeaseHolder& member, Dismissal how,
-             Duration timeout, Groups::Callback<GroupOutcome> done) {
-  auto checked = how == Dismissal::leave ? check_client(member.group, member.id)
-                                         : check_removal(member.group, member.id);
-  if (!checked) return done(std::unexpected(std::move(checked).error()));
-  run(shared, std::move(done), [member, how, timeout](AgreementLoop& loop, auto answer) {
-    if (member.group != registry::cluster_group) {
-      return dismiss_member(loop, member, how, timeout, std::move(answer));
-    }
-    loop.remove({.member = {member.group, member.id}}, timeout,
-                outcome_of(loop, member.group, member.id, std::move(answer)));
-  });
-}
-
 }  // namespace
 
 // --- Writes ----------------------------------------------------------------------------------
@@ -201,62 +152,83 @@ void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, T
   join_as({}, group, member, timeout, std::move(done));
 }
 
-void GroupsImpl::join_as(const std::string& token_name, const std::string& group,
-                         const GroupMemberSpec& member, Timeout timeout,
-                         Callback<GroupOutcome> done) {
-  const auto tied_to_self = [this](GroupMemberSpec spec) {
-    spec.meta[std::string(ends_with_meta_key)] = loop_->self();
-    return spec;
-  };
-  auto join = member.ends_with_member ? checked_join(group, tied_to_self(member))
-                                      : checked_join(group, member);
+void GroupsImpl::join_as(Joiner joiner, const std::string& group, const GroupMemberSpec& member,
+                         Timeout timeout, Callback<GroupOutcome> done) {
+  auto join = checked_join(group, member);
   if (!join) return done(std::unexpected(std::move(join).error()));
+  join->member.claim = std::move(joiner.claim);
+  join->member.token_name = std::move(joiner.token_name);
+  join->member.agent = loop_->self();
+  if (member.ends_with_member) join->member.ends_with = loop_->self();
   run(loop_, std::move(done),
-      [join = std::move(*join), token_name, timeout](AgreementLoop& loop, auto answer) mutable {
+      [join = std::move(*join), timeout](AgreementLoop& loop, auto answer) mutable {
         if (join.member.check.kind != registry::CheckKind::none) {
           auto tied = tie_to_host(join.member.check, loop.self(), loop.own_address());
           if (!tied) return answer(std::unexpected(std::move(tied).error()));
         }
-        auto on_result = outcome_of(loop, join.group, join.member.id, std::move(answer));
-        join_when_known(loop, std::move(join), token_name, timeout, std::move(on_result));
+        auto on_result = outcome_of(loop, join.group, join.member.id,
+                                    with_position(loop, join.member.id, std::move(answer)));
+        loop.submit(std::move(join), timeout, std::move(on_result));
       });
 }
 
 void GroupsImpl::leave(const std::string& group, const std::string& id, Timeout timeout,
                        Callback<GroupOutcome> done) {
-  dismiss(loop_, {group, id}, Dismissal::leave, timeout, std::move(done));
+  dismiss({{group, id}, DismissReason::leave}, timeout, std::move(done));
 }
 
 void GroupsImpl::remove(const std::string& group, const std::string& id, Timeout timeout,
                         Callback<GroupOutcome> done) {
-  dismiss(loop_, {group, id}, Dismissal::remove, timeout, std::move(done));
+  dismiss({{group, id}, DismissReason::remove}, timeout, std::move(done));
 }
 
 void GroupsImpl::remove_now(const std::string& group, const std::string& id, Timeout timeout,
                             Callback<GroupOutcome> done) {
-  dismiss(loop_, {group, id}, Dismissal::remove_now, timeout, std::move(done));
+  dismiss({{group, id}, DismissReason::remove_now}, timeout, std::move(done));
 }
 
 void GroupsImpl::release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
                          Callback<GroupOutcome> done) {
-  if (holder.incarnation == 0 && cause == ReleaseCause::left) {
-    return leave(holder.group, holder.id, timeout, std::move(done));
-  }
-  end_lease({{holder.group, holder.id, holder.incarnation},
-             cause == ReleaseCause::left ? registry::Cause::left : registry::Cause::expired},
-            timeout, std::move(done));
+  DismissReason reason = holder.incarnation == 0 ? DismissReason::leave : DismissReason::released;
+  if (cause == ReleaseCause::expired) reason = DismissReason::process_ended;
+  dismiss({{holder.group, holder.id, holder.incarnation}, reason}, timeout, std::move(done));
 }
 
-void GroupsImpl::end_lease(const consensus::Removal& removal, Timeout timeout,
-                           Callback<GroupOutcome> done) {
-  if (auto checked = check_client(removal.member.group, removal.member.id); !checked) {
-    return done(std::unexpected(std::move(checked).error()));
-  }
-  run<Priority::urgent>(
-      loop_, std::move(done), [removal, timeout](AgreementLoop& loop, auto answer) {
-        loop.remove(removal, timeout,
-                    outcome_of(loop, removal.member.group, removal.member.id, std::move(answer)));
-      });
+void GroupsImpl::dismiss(const registry::Dismiss& command, Timeout timeout,
+                         Callback<GroupOutcome> done) {
+  const registry::MemberName& name = command.member;
+  const bool is_by_operator = command.reason >= DismissReason::remove;
+  auto checked =
+      is_by_operator ? check_removal(name.group, name.id) : check_client(name.group, name.id);
+  if (!checked) return done(std::unexpected(std::move(checked).error()));
+  run<Priority::urgent>(loop_, std::move(done),
+                        [command, timeout](AgreementLoop& loop, auto answer) {
+                          loop.submit(command, timeout,
+                                      outcome_of(loop, command.member.group, command.member.id,
+                                                 [answer = std::move(answer)](auto outcome) {
+                                                   if (outcome)
+                                                     outcome->stays = outcome->incarnation != 0;
+                                                   answer(std::move(outcome));
+                                                 }));
+                        });
+}
+
+void GroupsImpl::set_meta(const registry::MemberName& name, const Tags& meta, Timeout timeout,
+                          Callback<GroupOutcome> done) {
+  auto entries = check_client(name.group, name.id).and_then([&] { return checked_meta(meta); });
+  if (!entries) return done(std::unexpected(std::move(entries).error()));
+  const auto submit = [change = registry::SetMeta{name, *std::move(entries)}, timeout](
+                          AgreementLoop& loop, auto answer) {
+    const auto tell = [&loop, holder = change.member, answer = std::move(answer)](auto outcome) {
+      if (outcome || outcome.error().code != ErrorCode::unknown_member) {
+        return answer(std::move(outcome));
+      }
+      answer(std::unexpected(
+          to_heartbeat_answer(registry::Heartbeat::expiring, loop.registry(), holder).error()));
+    };
+    loop.submit(change, timeout, outcome_of(loop, change.member.group, change.member.id, tell));
+  };
+  run(loop_, std::move(done), submit);
 }
 
 void GroupsImpl::heartbeat(const std::string& group, const std::string& id, Timeout timeout,
@@ -397,22 +369,11 @@ void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout 
 
 void GroupsImpl::read_position(const registry::MemberName& asker, const std::string& claim,
                                Timeout timeout, Callback<election::Position> done) {
-  const auto locate = [name = registry::MemberName{asker.group, asker.id},
-                       is_holder = asker.incarnation != 0, claim,
-                       timeout](AgreementLoop& loop, const auto& answer) {
-    if (claim.empty()) return answer(election::position_in(loop.registry(), name));
-    // A holder knows its own join, and renewals wait for its read. So it fetches no history.
-    const registry::Member* const member = is_holder ? nullptr : loop.registry().find_member(name);
-    const std::uint64_t before = member == nullptr ? UINT64_MAX : member->since - 1;
-    // Without the change that created the member, its creator is unknown.
-    loop.recall(name.group, before, timeout / 2, [&loop, name, claim, answer](const auto&) {
-      if (loop.is_stopped() || !loop.read_gate().is_open()) {
-        return answer(std::unexpected(closed_gate_error(loop)));
-      }
-      election::Position position = election::position_in(loop.registry(), name);
-      position.creator = election::creator_in(loop.registry(), name, claim, loop.recalled());
-      answer(position);
-    });
+  const auto locate = [name = registry::MemberName{asker.group, asker.id}, claim](
+                          AgreementLoop& loop, const auto& answer) {
+    election::Position position = election::position_in(loop.registry(), name);
+    position.creator = election::creator_in(loop.registry(), name, claim);
+    answer(position);
   };
   const auto read = [timeout, locate](AgreementLoop& loop, const auto& answer) {
     after_read(loop, timeout, answer, locate);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include "embedded/runtime/agreement/agreement_loop.hpp"
 #include "rollcall/candidate.hpp"
 #include "rollcall/groups.hpp"
+#include "rollcall/member.hpp"
 #include "system/io/process/forks.hpp"
 
 namespace rollcall::runtime {
@@ -70,13 +72,19 @@ class GroupsImpl final : public Groups {
   [[nodiscard]] const std::shared_ptr<AgreementLoop>& shared_loop() const { return loop_; }
   [[nodiscard]] bool may_wait() const { return may_wait_(); }
 
-  /// join(), for a client with that API token.
-  void join_as(const std::string& token_name, const std::string& group,
-               const GroupMemberSpec& member, Timeout timeout, Callback<GroupOutcome> done);
+  /// What a join says beside its GroupMemberSpec; see registry::MemberSpec.
+  struct Joiner {
+    std::string token_name = {};
+    std::optional<std::string> claim = {};
+  };
+  void join_as(Joiner joiner, const std::string& group, const GroupMemberSpec& member,
+               Timeout timeout, Callback<GroupOutcome> done);
 
   // For elections; see lease_service.hpp.
   [[nodiscard]] AgreementLoop& loop() const { return *loop_; }
-  void end_lease(const consensus::Removal& removal, Timeout timeout, Callback<GroupOutcome> done);
+  void dismiss(const registry::Dismiss& command, Timeout timeout, Callback<GroupOutcome> done);
+  void set_meta(const registry::MemberName& name, const Tags& meta, Timeout timeout,
+                Callback<GroupOutcome> done);
   void read_position(const registry::MemberName& asker, const std::string& claim, Timeout timeout,
                      Callback<election::Position> done);
   void add_witness(const WitnessedRequest& request,

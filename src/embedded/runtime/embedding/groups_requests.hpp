@@ -144,18 +144,16 @@ inline void attend_soon(AgreementLoop& loop, consensus::Topic topic) {
   });
 }
 
-/// On the agreement's thread: reads, and then calls submit(time that is left, done).
-template <class Submit>
-void submit_after_read(AgreementLoop& loop, Duration timeout, AgreementLoop::OnResult done,
-                       Submit submit) {
-  loop.read(timeout, [&loop, start = io::current_instant(), timeout, done = std::move(done),
-                      submit = std::move(submit)](const auto& read) mutable {
-    if (read && !loop.is_stopped()) {
-      return submit(timeout - (io::current_instant() - start), std::move(done));
-    }
-    const bool is_overloaded = !read && read.error() == consensus::RequestFailure::overloaded;
-    done(std::unexpected(is_overloaded ? read.error() : consensus::RequestFailure::no_leader));
-  });
+/// What the answer to a write about that member becomes for its asker.
+template <class Done>
+AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::string id,
+                                   Done done) {
+  return [&loop, group = std::move(group), id = std::move(id), done = std::move(done)](
+             const std::expected<registry::Result, consensus::RequestFailure>& result) {
+    using Outcome = std::expected<GroupOutcome, Error>;
+    done(result ? to_outcome(*result, group, id, loop.registry())
+                : Outcome(std::unexpect, failure_error(loop, result.error())));
+  };
 }
 
 struct ReadTerms {

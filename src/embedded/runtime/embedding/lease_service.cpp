@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "base/leading.hpp"
 #include "base/schema/errors.hpp"
 #include "client/election/agent_side.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
@@ -91,8 +90,9 @@ class ServedCall {
       case election::Action::read:
         return read(done);
       case election::Action::join:
-        return join_as(groups_, {call_.group, claimed_spec(), caller_.token_name, timeout_},
-                       then_locate(done));
+        if (!member_) return groups_.join(call_.group, call_.member, timeout_, then_locate(done));
+        return member_->join_as({caller_.token_name, call_.claim}, call_.group, call_.member,
+                                timeout_, then_locate(done));
       case election::Action::renew:
         if (caller_.is_self && !call_.wants_witness && member_) withdraw_own_note();
         return groups_.renew(holder_, timeout_, then_locate(done));
@@ -104,6 +104,11 @@ class ServedCall {
       case election::Action::drain:
         return ShardService(groups_, timeout_)
             .set_state(holder_, ShardMap::WorkerState::draining, reported(then_locate(done)));
+      case election::Action::set_meta:
+        if (!member_) {
+          return done(std::unexpected(Error{ErrorCode::not_allowed, "this member sets no meta"}));
+        }
+        return member_->set_meta(name(), call_.member.meta, timeout_, reported(then_locate(done)));
     }
   }
 
@@ -127,15 +132,6 @@ class ServedCall {
       here->witness().set_own(own, /*ends_with_restart=*/false);
     };
     loop()->post(withdraw, Priority::urgent);
-  }
-
-  /// Even an empty claim marks the entry as a candidate's. It is left out if the meta has no room.
-  [[nodiscard]] GroupMemberSpec claimed_spec() const {
-    if (member_ == nullptr) return call_.member;
-    GroupMemberSpec spec = call_.member;
-    spec.meta[std::string(claim_meta_key)] = call_.claim;
-    if (spec.ends_with_member) spec.meta[std::string(ends_with_meta_key)] = loop()->self();
-    return checked_join(call_.group, spec) ? spec : call_.member;
   }
 
   /// A member reports success on the agreement's thread.
@@ -163,7 +159,7 @@ class ServedCall {
   }
 
   void release(const OnPosition& done) const {
-    const consensus::Removal removal{name(), registry::Cause::left, call_.request.has_lapsed};
+    const registry::Dismiss removal = election::release_of(name(), call_.request);
     const auto answer = [done, here = loop(), removal](const auto& outcome) {
       if (outcome) {
         const registry::Registry* const copy = here ? here->readable_registry() : nullptr;
@@ -173,7 +169,7 @@ class ServedCall {
       if (here && election::is_release_repeated(outcome.error().code)) here->end_lease(removal);
       done(std::unexpected(outcome.error()));
     };
-    if (member_) return member_->end_lease(removal, timeout_, reported(answer));
+    if (member_) return member_->dismiss(removal, timeout_, reported(answer));
     groups_.release(holder_, ReleaseCause::left, timeout_, reported(answer));
   }
 
@@ -200,7 +196,7 @@ void join_as(Groups& groups, const JoinRequest& request, Groups::Callback<GroupO
   const auto& [group, member, token_name, timeout] = request;
   auto* const own = dynamic_cast<GroupsImpl*>(&groups);
   if (own == nullptr) return groups.join(group, member, timeout, std::move(done));
-  own->join_as(token_name, group, member, timeout, std::move(done));
+  own->join_as({.token_name = token_name}, group, member, timeout, std::move(done));
 }
 
 void serve_lease(Groups& groups, const lease::Call& call, const LeaseCaller& caller,

@@ -24,8 +24,7 @@ struct LeaseCaller {
   bool is_self = false;
   /// See registry::Origin.
   std::string token_name = {};
-  /// If set, it gets the outcome of each call that gives something up: a release, a hand-over or a
-  /// drain.
+  /// If set, it gets the outcome of each release, hand-over, drain and change of meta.
   std::function<void(election::Action, const LeaseHolder&,
                      const std::expected<GroupOutcome, Error>&)>
       on_given_up = {};

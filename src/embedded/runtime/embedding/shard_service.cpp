@@ -47,7 +47,7 @@ void submit_for_worker(AgreementLoop& loop, const LeaseHolder& worker,
           Error{ErrorCode::unknown_member,
                 "the group '" + worker.group + "' has no worker '" + worker.id + "'", "id"}));
     }
-    answer(to_outcome(*result, worker.group, worker.id));
+    answer(to_outcome(*result, worker.group, worker.id, loop.registry()));
   });
 }
 
@@ -136,11 +136,6 @@ void ShardService::set_state(const LeaseHolder& worker, ShardMap::WorkerState st
   const auto loop = loop_or_refuse(groups_, done);
   if (!loop) return;
   post_for_worker(loop, worker, state_command(worker, state), timeout_, std::move(done));
-}
-
-void set_worker_state(AgreementLoop& loop, const LeaseHolder& worker, ShardMap::WorkerState state,
-                      Groups::Timeout timeout, const Groups::Callback<GroupOutcome>& done) {
-  submit_for_worker(loop, worker, state_command(worker, state), timeout, done);
 }
 
 void ShardService::map(const std::string& group, Consistency consistency, IfNone if_none,

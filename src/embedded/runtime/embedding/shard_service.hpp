@@ -55,9 +55,4 @@ class ShardService {
   Groups::Timeout timeout_;
 };
 
-class AgreementLoop;
-/// ShardService::set_state() on the agreement's thread, after a read.
-void set_worker_state(AgreementLoop& loop, const LeaseHolder& worker, ShardMap::WorkerState state,
-                      Groups::Timeout timeout, const Groups::Callback<GroupOutcome>& done);
-
 }  // namespace rollcall::runtime

@@ -13,6 +13,7 @@
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/limits.hpp"
 #include "protocol/registry/registry.hpp"
+#include "protocol/registry/upgrade/previous_commands.hpp"
 
 namespace rollcall::runtime {
 
@@ -39,7 +40,7 @@ consensus::ProposeFrame ping_frame() {
   const registry::Leave leave{.group = "ping", .id = "ping", .life = {}};
   return {.log = {.high = 0, .low = 1},
           .token = ping_token,
-          .command = registry::encode(registry::Command{.request = {}, .action = leave})};
+          .command = registry::upgrade::encode_old({.request = {}, .action = leave})};
 }
 
 bool is_gone(const consensus::Peer& peer) {
@@ -241,8 +242,9 @@ void EtcdLog::on_leader(const std::optional<Leader>& leader) {
 void EtcdLog::lead(std::uint64_t term) {
   term_ = term;
   appender_.lead({.term = term, .log_begun_at = follower_.begun_at()}, follower_.applied() + 1);
-  if (config_.is_lasting && follower_.applied() == 0) {
-    const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
+  if (follower_.applied() == 0) {
+    const Duration since_1970 =
+        config_.is_lasting ? std::chrono::system_clock::now().time_since_epoch() : Duration();
     appender_.propose({.token = {}, .command = registry::first_command(since_1970)});
   }
   snapshotter_.lead(term);

@@ -144,6 +144,7 @@ class Checkers final : public Observer {
 
   // checkers_decisions.cpp
   void on_evict(const registry::Evict& evict);
+  void on_dismiss(const registry::Dismiss& dismiss);
   void check_lease(const registry::LeaseName& lease, const registry::Member& member,
                    registry::Cause cause);
   void check_expiry(const registry::LeaseName& lease, const registry::Member& member);

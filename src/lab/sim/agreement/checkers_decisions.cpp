@@ -3,7 +3,8 @@
 #include <algorithm>
 
 #include "lab/sim/agreement/checkers.hpp"
-#include "protocol/registry/marks.hpp"
+#include "protocol/registry/conditions.hpp"
+#include "protocol/registry/frozen/marks.hpp"
 
 /// What leaders decide by time and by hearsay: whose lease has run out, and who has failed.
 namespace rollcall::sim::agreement {
@@ -14,9 +15,9 @@ void Checkers::on_evict(const registry::Evict& evict) {
     const registry::Group* const group = reference_->find(lease.group);
     const registry::Member* const member = group == nullptr ? nullptr : group->find(lease.id);
     if (member == nullptr || member->granted != lease.granted) continue;
-    if (registry::is_group_of_marks(lease.group)) {
+    if (registry::frozen::is_group_of_marks(lease.group)) {
       ++tally("leases").judged;
-      if (!registry::is_spent_mark(*reference_, lease.group, member->spec)) {
+      if (reference_->find_member(registry::frozen::target_of_mark(member->spec)) != nullptr) {
         object("leases", lease.id + " in " + lease.group + " was removed before its lease");
       }
       continue;
@@ -29,6 +30,16 @@ void Checkers::on_evict(const registry::Evict& evict) {
     const History::Id id = history_.invoke(group, EvictOperation{std::move(ids)}, 0);
     history_.complete(id, {.number = number, .members = {}}, next_moment());
   }
+}
+
+void Checkers::on_dismiss(const registry::Dismiss& dismiss) {
+  const registry::MemberName& name = dismiss.member;
+  const registry::Member* const member = reference_->find_member(name);
+  if (member == nullptr) return;
+  if (registry::must_stay(*reference_->find(name.group), *member, dismiss.reason)) return;
+  const bool has_ended = dismiss.reason == registry::Dismiss::Reason::process_ended;
+  on_evict({has_ended ? registry::Cause::expired : registry::Cause::removed,
+            {{name.group, name.id, member->granted}}});
 }
 
 void Checkers::check_lease(const registry::LeaseName& lease, const registry::Member& member,

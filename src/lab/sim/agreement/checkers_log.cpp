@@ -47,6 +47,7 @@ void Checkers::on_new_entry(const consensus::Committed& committed) {
   counts_.committed = ledger_.size();
   if (const auto command = registry::decode_command(committed.command)) {
     if (const auto* const evict = std::get_if<registry::Evict>(&command->action)) on_evict(*evict);
+    if (const auto* const one = std::get_if<registry::Dismiss>(&command->action)) on_dismiss(*one);
     if (const auto* const change = std::get_if<registry::ChangeCluster>(&command->action)) {
       on_change(*change, committed);
     }

@@ -90,7 +90,7 @@ void Clients::remove(std::size_t number) {
   LogProcess* const agent = choose_agent(clients_[number]);
   if (agent == nullptr) return end_operation(number, operation);
   checkers_.on_removal(victim.group, victim.spec.id);
-  agent->remove({{victim.group, victim.spec.id}}, timeout,
+  agent->remove({victim.group, victim.spec.id}, timeout,
                 [this, number, operation, group = victim.group](const WriteResult& result) {
                   if (result && result->status == Status::done) {
                     const registry::ViewDelta* const delta = checkers_.view(group, result->number);

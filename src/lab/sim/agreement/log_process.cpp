@@ -271,22 +271,11 @@ void LogProcess::submit(registry::Action action, Duration timeout,
       });
 }
 
-void LogProcess::remove(consensus::Removal removal, Duration timeout,
-                        Answer<registry::Result> answer) {
-  ask(writes_, timeout, std::move(answer),
-      [this, removal = std::move(removal)](auto token, auto&&... rest) {
-        front_.remove(token, removal, rest...);
-      });
-}
-
 void LogProcess::join_as(std::string token_name, registry::Join join, Duration timeout,
                          Answer<registry::Result> answer) {
-  ask(writes_, timeout, std::move(answer),
-      [this, name = std::move(token_name), join = std::move(join)](auto token, auto&&... rest) {
-        registry::Join whole = join;
-        agreement_.set_origin(whole, name, local());
-        front_.submit(token, std::move(whole), rest...);
-      });
+  join.member.agent = setup_.agreement.self;
+  join.member.token_name = std::move(token_name);
+  submit(std::move(join), timeout, std::move(answer));
 }
 
 void LogProcess::report_lapse(const registry::MemberName& holder) {
@@ -298,10 +287,10 @@ void LogProcess::report_lapse(const registry::MemberName& holder) {
       From::client);
 }
 
-void LogProcess::end_lease(const consensus::Removal& removal) {
+void LogProcess::end_lease(const registry::Dismiss& dismiss) {
   give(
-      [this, removal] {
-        to_agreement([&](auto now, auto& effects) { front_.end_lease(removal, now, effects); });
+      [this, dismiss] {
+        to_agreement([&](auto now, auto& effects) { front_.end_lease(dismiss, now, effects); });
       },
       From::client);
 }

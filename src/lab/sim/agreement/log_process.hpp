@@ -85,11 +85,15 @@ class LogProcess {
   void leave(registry::Leave leave, Duration timeout, Answer<registry::Result> answer);
   /// Any command of a client.
   void submit(registry::Action action, Duration timeout, Answer<registry::Result> answer);
-  void remove(consensus::Removal removal, Duration timeout, Answer<registry::Result> answer);
-  void end_lease(const registry::MemberName& holder) {
-    end_lease({holder, registry::Cause::expired});
+  /// As an operator does who knows that its work has ended.
+  void remove(registry::MemberName name, Duration timeout, Answer<registry::Result> answer) {
+    submit(registry::Dismiss{std::move(name), registry::Dismiss::Reason::remove_now}, timeout,
+           std::move(answer));
   }
-  void end_lease(const consensus::Removal& removal);
+  void end_lease(const registry::MemberName& holder) {
+    end_lease({holder, registry::Dismiss::Reason::process_ended});
+  }
+  void end_lease(const registry::Dismiss& dismiss);
   void report_lapse(const registry::MemberName& holder);
   /// join(), with the origin that an agent adds.
   void join_as(std::string token_name, registry::Join join, Duration timeout,

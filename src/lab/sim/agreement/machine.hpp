@@ -65,6 +65,8 @@ struct MachineOptions {
   bool is_lasting = false;  // Checkers expect views that start at 1
   bool never_votes = false;
   bool is_preferred = false;
+  /// It tells the others that it cannot apply version 7 of the registry's commands.
+  bool has_previous_release = false;
   std::string zone = {};
   /// All other machines; false: none.
   bool has_seeds = true;

@@ -261,6 +261,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
                      .ended = own.directory.ended};
   setup.agreement.self = name(member);
   setup.agreement.avoids_leading = own.options.never_votes;
+  setup.agreement.knows_version_7 = !own.options.has_previous_release;
   setup.agreement.cluster = cluster_;
   setup.agreement.history_page_bytes = options_.history_page_bytes;
   setup.agreement.session = prng_.life_id();

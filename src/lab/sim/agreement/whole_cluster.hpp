@@ -155,6 +155,8 @@ class WholeCluster final : private Machines {
   void recover(std::size_t member, VirtualDisk disk);
   /// As with SIGTERM: hands over what it leads, leaves, and ends. Or as with `rollcall leave`.
   void leave(std::size_t member, consensus::Departure departure = consensus::Departure::stop);
+  /// Installs the present release, which its next start runs.
+  void upgrade(std::size_t member) { machines_[member].options.has_previous_release = false; }
   void pause(std::size_t member);
   void resume(std::size_t member);
 

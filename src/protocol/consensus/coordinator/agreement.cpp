@@ -4,40 +4,15 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "base/check.hpp"
-#include "base/leading.hpp"
 #include "protocol/consensus/coordinator/agreement_state.hpp"
 #include "protocol/consensus/coordinator/leader_choice.hpp"
 #include "protocol/consensus/mutants.hpp"
-#include "protocol/registry/origin.hpp"
+#include "protocol/registry/upgrade/previous_request.hpp"
 
 namespace rollcall::consensus {
-namespace {
-
-registry::Result refusal(registry::Status status, std::uint64_t number = 0) {
-  registry::Result result;
-  result.status = status;
-  result.number = number;
-  return result;
-}
-
-registry::Action removal_action(const registry::LeaseName& lease, const Removal& removal) {
-  if (removal.has_lapsed) return registry::lapse_of(lease);
-  const registry::Cause cause = removal.cause;
-  const bool leaves = cause == registry::Cause::left;
-  if (is_mutant(LeaseMutant::releases_by_id)) {
-    return registry::Leave{.group = lease.group, .id = lease.id, .life = {}};
-  }
-  return leaves ? registry::release_of(lease) : registry::Evict{cause, {lease}};
-}
-
-}  // namespace
-
-bool only_creates(const registry::Join& join) {
-  return join.terms.shards > 0 ||
-         std::ranges::count(join.member.meta, claim_meta_key, &registry::MetaEntry::key) > 0;
-}
 
 std::string_view to_text(RequestFailure failure) {
   switch (failure) {
@@ -68,7 +43,7 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
       checks_(config.self),
       archive_(config),
       shards_(config),
-      marks_(config) {
+      version_(config) {
   ROLLCALL_CHECK(config.observers >= 1);
   ROLLCALL_CHECK(Timing::report_interval < config.cut.report_lifetime);
   ROLLCALL_CHECK(config.propose_again > Duration::zero());
@@ -92,6 +67,7 @@ void Agreement::State::on_peers(const Peers& peers, AgreementEffects& effects) {
 
 void Agreement::State::on_picture(const Moment& moment) {
   if (reports_.on_picture(picture_, now_)) send_report(moment);
+  version_.on_picture(picture_, moment);
   keeper_.on_picture(picture_, moment);
   tell_if_removed(moment);
   update_archive(moment);
@@ -178,29 +154,27 @@ void Agreement::State::on_check_failed(const registry::LeaseName& lease,
 
 void Agreement::State::submit(RequestToken token, registry::Action action, Instant until,
                               AgreementEffects& effects) {
+  if (auto* const dismiss = std::get_if<registry::Dismiss>(&action)) {
+    registry::MemberName& name = dismiss->member;
+    if (is_mutant(LeaseMutant::releases_by_id)) name.incarnation = 0;
+    const bool is_of_cluster = name.group == registry::cluster_group;
+    const registry::Member* const member = registry_.find_member(name);
+    if (is_of_cluster ? member == nullptr : registry_.has_ended(name)) {
+      effects.emplace_back(Answered{.token = token, .result = registry_.missing(name)});
+      return;
+    }
+    if (is_of_cluster) action = removal_from_cluster(*member);
+  }
   requests_.submit(token, std::move(action), until, at(effects));
 }
 
-void Agreement::State::submit_removal(RequestToken token, const Removal& removal, Instant until,
-                                      AgreementEffects& effects) {
-  const registry::MemberName& name = removal.member;
-  const registry::Group* const found = registry_.find(name.group);
-  const registry::Member* const member = registry_.find_member(name);
-  if (member == nullptr) {
-    const auto status =
-        found == nullptr ? registry::Status::no_such_group : registry::Status::no_such_member;
-    const std::uint64_t number = found == nullptr ? 0 : found->number();
-    effects.emplace_back(Answered{.token = token, .result = refusal(status, number)});
-    return;
-  }
-  if (name.group != registry::cluster_group) {
-    const registry::LeaseName lease{name.group, name.id, member->granted};
-    return submit(token, removal_action(lease, removal), until, effects);
-  }
+registry::ChangeCluster Agreement::State::removal_from_cluster(
+    const registry::Member& member) const {
   registry::ChangeCluster change;
-  change.removed.push_back({name.id, member->spec.life(), registry::Cause::removed});
-  change.leader = leader_after(change, *found, picture_);
-  submit(token, std::move(change), until, effects);
+  change.removed.push_back(
+      {std::string(member.spec.id()), member.spec.life(), registry::Cause::removed});
+  change.leader = leader_after(change, registry_.cluster(), picture_);
+  return change;
 }
 
 void Agreement::State::read(RequestToken token, Instant until, AgreementEffects& effects) {
@@ -220,7 +194,7 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
   evictions_.on_deadline(moment);
   archive_.on_deadline(moment);
   shards_.on_deadline(moment);
-  marks_.on_deadline(moment);
+  version_.on_deadline(moment);
   if (picture_.next_deadline() <= now_) {
     picture_.on_deadline(now_);
     on_picture(moment);
@@ -233,7 +207,7 @@ Instant Agreement::State::next_deadline() const {
   return std::min({requests_.next_deadline(), reads_.next_deadline(), heartbeats_.next_deadline(),
                    evictions_.next_deadline(now_), picture_.next_deadline(),
                    reports_.next_deadline(), keeper_.next_deadline(), archive_.next_deadline(),
-                   shards_.next_deadline(), marks_.next_deadline(now_)});
+                   shards_.next_deadline(), version_.next_deadline(now_)});
 }
 
 std::string Agreement::State::trouble() const {
@@ -288,15 +262,16 @@ void Agreement::submit(RequestToken token, registry::Action action, Instant unti
   state_->set_now(now);
   state_->submit(token, std::move(action), until, effects);
 }
-void Agreement::submit_removal(RequestToken token, const Removal& removal, Instant until,
-                               Instant now, AgreementEffects& effects) {
-  state_->set_now(now);
-  state_->submit_removal(token, removal, until, effects);
+bool Agreement::must_read_before(const registry::Action& action) const {
+  const auto* const dismiss = std::get_if<registry::Dismiss>(&action);
+  if (dismiss != nullptr && dismiss->member.group == registry::cluster_group) {
+    return registry().find_member(dismiss->member) == nullptr;
+  }
+  return registry::upgrade::must_read_before(action, registry());
 }
 void Agreement::report_lapse(const registry::MemberName& holder, Instant now,
                              AgreementEffects& effects) {
-  submit(own_request, registry::mark(registry::MarkKind::lapse, holder, state_->wall_time(now)),
-         now + std::chrono::minutes(1), now, effects);
+  submit(own_request, registry::ReportLapse{holder}, now + std::chrono::minutes(1), now, effects);
 }
 void Agreement::submit_leader(RequestToken token, const std::string& name, Instant until,
                               Instant now, AgreementEffects& effects) {
@@ -355,18 +330,6 @@ Instant Agreement::stopped_at() const {
 
 void Agreement::set_wall_clock(Instant now, WallTime wall_time) {
   state_->set_wall_clock(now, wall_time);
-}
-
-void Agreement::set_origin(registry::Join& join, std::string_view token_name, Instant now) const {
-  const registry::Origin origin{state_->wall_time(now), state_->self(), token_name};
-  const registry::Group* const group = registry().find(join.group);
-  const bool repeats = group != nullptr && !only_creates(join);
-  registry::set_origin(join, origin, repeats ? group->find(join.member.id) : nullptr);
-}
-
-std::optional<WallTime> Agreement::held_since(const registry::Group& group,
-                                              const registry::Member& member) const {
-  return state_->marks().held_since(registry(), group, member);
 }
 
 Instant Agreement::stuck_since(const std::string& group, std::uint64_t worker) const {

@@ -30,6 +30,8 @@ struct AgreementConfig {
   LifeId session;
   /// Peer::avoids_leading, of this member.
   bool avoids_leading = false;
+  /// Peer::knows_version_7. Only the simulator's members of the previous release lack it.
+  bool knows_version_7 = true;
   registry::CutConfig cut;
   /// How many observers report one failed member, chosen by rendezvous among the live ones.
   std::size_t observers = 16;
@@ -40,15 +42,6 @@ struct AgreementConfig {
   std::size_t heartbeats_open_max = 65'536;
   /// The registry keeps one to two pages of history. It must be the same on all members.
   std::size_t history_page_bytes = std::size_t{128} << 10U;
-};
-
-/// Takes a member out of its group.
-struct Removal {
-  registry::MemberName member;
-  /// removed: by an operator; left: by the holder; expired: by a witness of the holder's end.
-  registry::Cause cause = registry::Cause::removed;
-  /// With `left`: the holder has stopped because it could not renew its lease in time.
-  bool has_lapsed = false;
 };
 
 /// Names a request to its asker.
@@ -95,11 +88,13 @@ struct HeartbeatAnswered {
   RequestToken token{};
   std::expected<registry::Heartbeat, RequestFailure> result;
 };
-/// Views that came to be, in order; each group's numbers without a gap, except after Reset.
+/// Views that came to be, in order; each group's numbers without a gap, except after Reset. A
+/// drain or a loss may come without any.
 struct Changed {
   std::vector<registry::ViewDelta> changes;
   std::vector<registry::Condemnation> condemned = {};  // in these views
-  std::vector<registry::Loss> losses = {};             // likewise
+  std::vector<registry::Loss> losses = {};
+  std::vector<registry::MemberName> drained = {};
 };
 /// The whole registry was replaced by a later one: readers that resume must look anew.
 struct Reset {};
@@ -177,13 +172,11 @@ class Agreement {
 
   /// Each answered exactly once, at the latest when `until` has come. What no rule allows
   /// (registry/rules.hpp, to be asked before) is answered Status::malformed.
-  /// read() before the first one, so that this member knows the cluster's view.
+  /// Call read() first if must_read_before() says so.
   void submit(RequestToken token, registry::Action action, Instant until, Instant now,
               AgreementEffects& effects);
-  /// Only an operator removes from the group `cluster`. Who is not in the registry here is answered
-  /// no_such_member: read() before, to be sure. After lease_renewed, ask again.
-  void submit_removal(RequestToken token, const Removal& removal, Instant until, Instant now,
-                      AgreementEffects& effects);
+  /// Whether the command that this action becomes depends on this member's copy.
+  [[nodiscard]] bool must_read_before(const registry::Action& action) const;
   /// Has every member count a holder that had to stop, although its lease has not ended. It is not
   /// answered.
   void report_lapse(const registry::MemberName& holder, Instant now, AgreementEffects& effects);
@@ -206,11 +199,6 @@ class Agreement {
   /// The history before the registry's own, for Registry::deltas_since().
   [[nodiscard]] std::span<const registry::History> recalled() const;
   [[nodiscard]] const Leadership& leadership() const;
-  /// Adds the origin to a join that this member takes now (registry/origin.hpp).
-  void set_origin(registry::Join& join, std::string_view token_name, Instant now) const;
-  /// See MarkKeeper.
-  [[nodiscard]] std::optional<WallTime> held_since(const registry::Group& group,
-                                                   const registry::Member& member) const;
   /// See ShardKeeper.
   [[nodiscard]] Instant stuck_since(const std::string& group, std::uint64_t worker) const;
   /// How many leases it watches; 0 while another leads.
@@ -233,9 +221,5 @@ class Agreement {
   class State;
   std::unique_ptr<State> state_;
 };
-
-/// Whether this join never changes an entry that has its id. A worker's join is refused if its id
-/// is taken, and a candidate reads before it joins again.
-bool only_creates(const registry::Join& join);
 
 }  // namespace rollcall::consensus

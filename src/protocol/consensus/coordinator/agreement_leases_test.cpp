@@ -460,47 +460,5 @@ TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
   EXPECT_EQ(world.registry("m03"_host).find("jobs")->cause(), registry::Cause::check_failed);
 }
 
-TEST(AgreementVersionsTest, BeginsVersion6WithTheFirstWorker) {
-  AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
-  const std::string agent = AgreementWorld::name(1);
-  world.lead(AgreementWorld::name(0));
-  world.run(1s);
-  EXPECT_FALSE(world.registry(agent).has_version_6());
-
-  const RequestToken token =
-      world.join(agent, "clicks", client("a", 1min), 5s, {.shards = 64, .hand_over_time = 30s});
-  world.run(1s);
-
-  EXPECT_EQ(world.answer(token), "done");
-  EXPECT_TRUE(world.registry(agent).has_version_6());
-}
-
-TEST(AgreementClaimsTest, OfClaimsAtTheSameMomentOnlyOneHasAnEffect) {
-  AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
-  world.lead(AgreementWorld::name(0));
-  world.run(1s);
-  const registry::Registry& registry = world.registry(AgreementWorld::name(0));
-
-  for (const int election : {1, 2, 3}) {
-    // NOLINTNEXTLINE(misc-const-correctness): the loop below fills it
-    std::map<std::string, RequestToken> tokens;
-    for (const std::size_t agent : {1U, 2U, 2U, 0U}) {
-      const std::string claim = std::to_string(election) + "-" + std::to_string(tokens.size());
-      tokens[claim] =
-          world.join(AgreementWorld::name(agent), "jobs", registry::candidate("primary", claim));
-    }
-    world.run(1s);
-
-    const auto winner = registry.find("jobs")->leader()->spec.meta(claim_meta_key);
-    for (const auto& [claim, token] : tokens) {
-      EXPECT_EQ(world.answer(token), claim == winner ? "done" : "id-in-use") << claim;
-    }
-    world.leave(AgreementWorld::name(1), "jobs", "primary");
-    world.run(1s);
-  }
-
-  EXPECT_EQ(registry.find("jobs")->number(), 6U) << "three joins and three leaves";
-}
-
 }  // namespace
 }  // namespace rollcall::consensus

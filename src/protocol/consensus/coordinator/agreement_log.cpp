@@ -20,8 +20,10 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
             "log. Restart it.",
         effects);
   }
-  auto applied = registry_.apply(
-      {.term = committed.term, .index = committed.index, .command = committed.command});
+  auto applied = registry_.apply({.term = committed.term,
+                                  .index = committed.index,
+                                  .command = committed.command,
+                                  .seen_at = wall_time(now_)});
   if (!applied) {
     return stop("Entry " + std::to_string(committed.index) +
                     " of the Raft log is from a later version of rollcall: this agent has stopped "
@@ -36,7 +38,7 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   evictions_.on_entry(committed);
   checks_.on_applied(*applied, moment);
   shards_.on_applied(*applied, moment);
-  marks_.on_applied(*applied, wall_time(now_), moment);
+  version_.on_applied(*applied, moment);
   if (applied->is_renumbered) begin_anew(moment);
   if (is_view) on_cluster_view(moment);
   archive_.shorten(registry_.history(), moment);
@@ -44,12 +46,12 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   if (request && request->client.is_nobody()) {
     evictions_.on_committed(committed.command);
     shards_.on_committed(committed.command, moment);
-    marks_.on_committed(committed.command);
+    version_.on_committed(committed.command);
     keeper_.on_committed(committed.command, picture_, moment);
   }
-  if (!applied->changes.empty()) {
+  if (!applied->changes.empty() || !applied->losses.empty() || !applied->drained.empty()) {
     effects.emplace_back(Changed{std::move(applied->changes), std::move(applied->condemned),
-                                 std::move(applied->losses)});
+                                 std::move(applied->losses), std::move(applied->drained)});
   }
   if (is_view) tell_first_view(moment);
   if (request) requests_.on_committed(*request, std::move(applied->result), moment);
@@ -88,7 +90,6 @@ void Agreement::State::begin_anew(const Moment& moment) {
   if (!is_mutant(Mutant::reset_not_told)) moment.effects.emplace_back(Reset{});
   checks_.on_reset(moment);
   shards_.restart(moment);
-  marks_.on_reset(moment);
   archive_.on_reset(moment);
   on_cluster_view(moment);
 }
@@ -138,8 +139,8 @@ void Agreement::State::on(const ProposalRefused& refused, AgreementEffects& effe
       return keeper_.on_refused(refused, moment);
     case ProposalOwner::shards:
       return shards_.on_refused(refused, moment);
-    case ProposalOwner::marks:
-      return marks_.on_refused(refused, moment);
+    case ProposalOwner::version:
+      return version_.on_refused(refused, moment);
   }
 }
 
@@ -163,17 +164,17 @@ void Agreement::State::on(Leadership& next, AgreementEffects& effects) {
 }
 
 void Agreement::State::begin_duties(const Moment& moment) {
+  version_.on_leading(moment);
   evictions_.on_leading(moment);
   keeper_.on_leading(picture_, moment);
   shards_.restart(moment);
-  marks_.on_leading(moment);
 }
 
 void Agreement::State::end_duties() {
   evictions_.on_following();
   keeper_.on_following();
   shards_.on_following();
-  marks_.on_following();
+  version_.on_following();
 }
 
 void Agreement::State::on_cluster_view(const Moment& moment) {

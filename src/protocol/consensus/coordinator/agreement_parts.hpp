@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include "base/time.hpp"
 #include "protocol/consensus/coordinator/agreement.hpp"
 #include "protocol/consensus/log.hpp"
 #include "protocol/registry/registry.hpp"
+#include "protocol/registry/upgrade/previous_commands.hpp"
 
 /// What the parts of an Agreement have in common.
 namespace rollcall::consensus {
@@ -20,12 +22,18 @@ struct Moment {
   /// This member leads, and is able to: it has applied all that it was given.
   bool is_leading = false;
   AgreementEffects& effects;
+  WallTime wall_time = {};
 
   [[nodiscard]] bool has_leader() const { return !leadership.leader.empty(); }
+  /// A decision of the leader, in the version that the registry has.
+  [[nodiscard]] ByteVector encode(registry::Action action) const {
+    return registry::upgrade::encode_for(
+        registry, {.request = {}, .action = std::move(action), .time = wall_time});
+  }
 };
 
 /// Which part asked the log: the low bits of a token, so that its answer needs no table.
-enum class ProposalOwner : std::uint8_t { requests, evictions, cluster, shards, marks };
+enum class ProposalOwner : std::uint8_t { requests, evictions, cluster, shards, version };
 enum class ReadOwner : std::uint8_t { reads, heartbeats };
 
 inline constexpr unsigned owner_bits = 3;

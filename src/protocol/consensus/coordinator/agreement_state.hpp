@@ -15,10 +15,10 @@
 #include "protocol/consensus/coordinator/failure_reports.hpp"
 #include "protocol/consensus/coordinator/heartbeats.hpp"
 #include "protocol/consensus/coordinator/history_archive.hpp"
-#include "protocol/consensus/coordinator/mark_keeper.hpp"
 #include "protocol/consensus/coordinator/reads.hpp"
 #include "protocol/consensus/coordinator/requests.hpp"
 #include "protocol/consensus/coordinator/shard_keeper.hpp"
+#include "protocol/consensus/coordinator/version_keeper.hpp"
 
 namespace rollcall::consensus {
 
@@ -45,8 +45,6 @@ class Agreement::State {
   void on_check_failed(const registry::LeaseName& lease, AgreementEffects& effects);
   void submit(RequestToken token, registry::Action action, Instant until,
               AgreementEffects& effects);
-  void submit_removal(RequestToken token, const Removal& removal, Instant until,
-                      AgreementEffects& effects);
   void read(RequestToken token, Instant until, AgreementEffects& effects);
   void recall(RequestToken token, const std::string& group, std::uint64_t after, Instant until,
               AgreementEffects& effects);
@@ -64,7 +62,6 @@ class Agreement::State {
   [[nodiscard]] WallTime wall_time(Instant at) const {
     return WallTime(at.time_since_epoch() + wall_offset_);
   }
-  [[nodiscard]] const std::string& self() const { return self_; }
   [[nodiscard]] const registry::Registry& registry() const { return registry_; }
   [[nodiscard]] Instant writes_wait_since() const { return requests_.waiting_since(); }
   [[nodiscard]] Instant renewals_wait_since() const { return heartbeats_.waiting_since(); }
@@ -75,7 +72,6 @@ class Agreement::State {
   [[nodiscard]] const ClusterPicture& picture() const { return picture_; }
   [[nodiscard]] const HistoryArchive& archive() const { return archive_; }
   [[nodiscard]] const ShardKeeper& shards() const { return shards_; }
-  [[nodiscard]] const MarkKeeper& marks() const { return marks_; }
   void check_invariants() const;
 
  private:
@@ -86,7 +82,8 @@ class Agreement::State {
             .registry = registry_,
             .leadership = leadership_,
             .is_leading = leads(),
-            .effects = effects};
+            .effects = effects,
+            .wall_time = wall_time(now_)};
   }
   void stop(std::string why, AgreementEffects& effects);
   void begin_anew(const Moment& moment);
@@ -98,6 +95,7 @@ class Agreement::State {
   void send_report(const Moment& moment);
   void tell_if_removed(const Moment& moment);
   [[nodiscard]] const Life* later_life(const Life& own) const;
+  [[nodiscard]] registry::ChangeCluster removal_from_cluster(const registry::Member& member) const;
   void tell_first_view(const Moment& moment);
   [[nodiscard]] bool is_failed_check(const std::string& from,
                                      const registry::LeaseName& lease) const;
@@ -124,7 +122,7 @@ class Agreement::State {
   CheckDuty checks_;
   HistoryArchive archive_;
   ShardKeeper shards_;
-  MarkKeeper marks_;
+  VersionKeeper version_;
 };
 
 }  // namespace rollcall::consensus

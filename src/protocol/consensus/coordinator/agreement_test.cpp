@@ -246,8 +246,11 @@ TEST_F(AgreementTest, RemovesAClientForAnOperatorHoweverOftenItJoins) {
   world.join("m02"_host, "jobs", client("a"_id));
   world.run(100ms);
   EXPECT_EQ(world.answer(removal), "done");
-  EXPECT_EQ(world.answer(world.remove("m01"_host, "jobs", "nobody")), "no-such-member");
-  EXPECT_EQ(world.answer(world.remove("m01"_host, "nothing", "a"_id)), "no-such-group");
+  const auto no_member = world.remove("m01"_host, "jobs", "nobody");
+  const auto no_group = world.remove("m01"_host, "nothing", "a"_id);
+  world.run(100ms);
+  EXPECT_EQ(world.answer(no_member), "no-such-member");
+  EXPECT_EQ(world.answer(no_group), "no-such-group");
 }
 
 /// A small window and queue.

@@ -46,6 +46,8 @@ struct WorldOptions {
   double lost = 0;     // proposals, and frames
   double doubled = 0;  // proposals
   double refused = 0;
+  /// All members have the previous release, so the log does not begin with SetVersion.
+  bool is_before_switch = false;
   std::function<void(AgreementConfig&)> configure = [](AgreementConfig&) {};
 };
 
@@ -56,8 +58,13 @@ class AgreementWorld {
         prng_(options.seed) {
     for (std::size_t i = 0; i < options.members; ++i) {
       peers[name(i)] = peer_of(name(i));
+      peers[name(i)].knows_version_7 = !options.is_before_switch;
     }
     for (const auto& [name, peer] : peers) start(name);
+    if (!options.is_before_switch) {
+      append(registry::first_command({}));
+      for (const auto& [name, host] : hosts) flush(name);
+    }
     tell_peers();
   }
 
@@ -178,7 +185,7 @@ class AgreementWorld {
   }
   /// With the origin that an agent adds.
   RequestToken join_with_origin(const std::string& at, registry::Join join) {
-    hosts.at(at).agreement->set_origin(join, "billing", now);
+    join.member.agent = at;
     return this->join(at, join.group, join.member, 5s, join.terms);
   }
   RequestToken leave(const std::string& at, const std::string& group, const std::string& id,
@@ -194,7 +201,8 @@ class AgreementWorld {
   }
   RequestToken remove(const std::string& at, const std::string& group, const std::string& id) {
     return ask(at, [&](Agreement& it, RequestToken token, AgreementEffects& out) {
-      it.submit_removal(token, {{group, id}}, now + 5s, now, out);
+      it.submit(token, registry::Dismiss{{group, id}, registry::Dismiss::Reason::remove}, now + 5s,
+                now, out);
     });
   }
   RequestToken heartbeat(const std::string& at, const std::string& group, const std::string& id,

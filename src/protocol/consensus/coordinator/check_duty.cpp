@@ -56,6 +56,10 @@ void CheckDuty::on_reset(const Moment& moment) {
 
 void CheckDuty::put(const std::string& group, const registry::Member& member,
                     const Moment& moment) {
+  // A change of meta leaves the lease and its check as they are.
+  const auto known =
+      clients_.empty() ? clients_.end() : clients_.find(Key(group, member.spec.id()));
+  if (known != clients_.end() && known->second.granted == member.granted) return;
   drop(group, member.spec.id(), moment);
   if (!member.spec.has_check()) return;
   const Key key{group, member.spec.id()};

@@ -199,7 +199,7 @@ void ClusterKeeper::propose(registry::ChangeCluster change, const Moment& moment
   next.token = proposal_token(++last_attempt_, ProposalOwner::cluster);
   next.joined = change.joined;
   next.again = moment.now + silence_;
-  next.command = registry::encode({.request = {}, .action = std::move(change)});
+  next.command = moment.encode(std::move(change));
   moment.effects.emplace_back(
       ProposeToLog{.token = next.token, .command = next.command, .term = moment.leadership.term});
   under_way_ = std::move(next);

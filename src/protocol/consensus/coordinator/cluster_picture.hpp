@@ -49,6 +49,7 @@ class ClusterPicture {
   /// Alive or suspect, and not in the view with this life, address and zone.
   [[nodiscard]] const std::vector<registry::MemberSpec>& joining() const { return joining_; }
 
+  [[nodiscard]] const Peers& peers() const { return peers_; }
   /// Null if the failure detector does not know it.
   [[nodiscard]] const Peer* peer(std::string_view name) const;
   /// Of this member itself; null: not told yet, or it is leaving.

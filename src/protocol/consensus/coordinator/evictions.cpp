@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "base/leading.hpp"
 #include "protocol/consensus/mutants.hpp"
 #include "protocol/registry/commands.hpp"
 #include "protocol/registry/limits.hpp"
@@ -60,7 +59,7 @@ void Evictions::evict_clients_of_failed(const registry::ViewDelta& view, const M
   for (const auto& [name, group] : moment.registry.groups()) {
     if (name == registry::cluster_group) continue;
     for (const auto& [standing, member] : group.members()) {
-      const bool is_tied = failed.contains(member.spec.meta(ends_with_meta_key).value_or(""));
+      const bool is_tied = failed.contains(member.spec.ends_with());
       if (!is_tied && !is_mutant(LeaseMutant::all_end_with_member)) continue;
       add_eviction(batches, {name, std::string(member.spec.id()), member.granted});
     }
@@ -97,7 +96,7 @@ void Evictions::on_deadline(const Moment& moment) {
 }
 
 Proposals::Id Evictions::propose(registry::Evict evict, const Moment& moment) {
-  return proposals_.add(registry::encode({.request = {}, .action = std::move(evict)}), moment);
+  return proposals_.add(moment.encode(std::move(evict)), moment);
 }
 
 void Evictions::check_invariants() const {

@@ -8,7 +8,6 @@
 
 #include "base/check.hpp"
 #include "protocol/consensus/mutants.hpp"
-#include "protocol/registry/marks.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -19,8 +18,7 @@ bool has_lease(const registry::Member* member) {
 
 bool must_run_out(const registry::Registry& registry, const std::string& group,
                   const registry::Member& member) {
-  return registry.find(group)->is_condemned(member) ||
-         registry::is_drained(registry, group, member);
+  return registry.find(group)->must_run_out(member);
 }
 
 /// On the leader. The lease of another incarnation is not touched.

@@ -15,7 +15,6 @@
 #include "protocol/consensus/coordinator/proposals.hpp"
 #include "protocol/consensus/coordinator/reads.hpp"
 #include "protocol/registry/commands.hpp"
-#include "protocol/registry/marks.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -168,7 +167,7 @@ TEST_F(HeartbeatsTest, WhoWasDrainedByWhatWasNotAppliedYetIsToldSo) {
   join();
   renew();
   const std::uint64_t incarnation = registry_.find("jobs")->leader()->since;
-  apply(registry::mark(registry::MarkKind::drain, {"jobs", "x", incarnation}, {}));
+  apply(registry::Drain{{"jobs", "x", incarnation}});
   confirm();
   EXPECT_EQ(told(), Heartbeat::expiring);
 }

@@ -72,6 +72,10 @@ void Proposals::propose(Id id, Item& item, const Moment& moment) {
     item.was_uncertain = true;
     attempts_.erase(item.attempt);
   }
+  // A release may have waited for a whole outage, and the successor's turn begins only now.
+  if (owner_ == ProposalOwner::requests && moment.now - item.added >= silence_) {
+    item.command = registry::with_time(item.command, moment.wall_time);
+  }
   item.attempt = ++last_attempt_;
   item.had_leader = moment.has_leader();
   attempts_.emplace(item.attempt, id);

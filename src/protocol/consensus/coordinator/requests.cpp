@@ -18,6 +18,10 @@ void answer(RequestToken token, std::expected<registry::Result, RequestFailure> 
   moment.effects.emplace_back(Answered{.token = token, .result = std::move(result)});
 }
 
+bool is_client(const registry::MemberName& name) {
+  return !registry::problem_with_group_name(name.group) && !registry::problem_with_id(name.id);
+}
+
 bool is_allowed(const registry::Join& join) {
   return !registry::problem_with_group_name(join.group) && !registry::problem_with(join.member) &&
          !registry::problem_with_terms(join);
@@ -25,10 +29,6 @@ bool is_allowed(const registry::Join& join) {
 bool is_allowed(const registry::Leave& leave) {
   return !registry::problem_with_group_name(leave.group) && !registry::problem_with_id(leave.id) &&
          (!leave.life.id.is_nobody() || leave.life.boot == 0);
-}
-/// These are made of what the registry holds.
-bool is_allowed(const registry::Evict& evict) {
-  return !evict.leases.empty();
 }
 bool is_allowed(const registry::ChangeCluster& change) {
   return !change.removed.empty() || !change.leader.empty();
@@ -40,32 +40,33 @@ bool is_allowed(const registry::ReleaseShards& release) {
          release.grants.size() <= registry::shards_per_group_max;
 }
 bool is_allowed(const registry::SetWorker& change) {
-  return !registry::problem_with_group_name(change.worker.group) &&
-         !registry::problem_with_id(change.worker.id) &&
-         change.state != registry::WorkerState::condemned;
+  return is_client(change.worker) && change.state != registry::WorkerState::condemned;
 }
 
-/// The leader's alone.
-bool is_allowed(const registry::Rebalance&) {
-  return false;
+bool is_allowed(const registry::Dismiss& dismiss) {
+  return is_client(dismiss.member);
 }
-bool is_allowed(const registry::Renumber&) {
+bool is_allowed(const registry::Drain& drain) {
+  return is_client(drain.member) &&
+         (drain.successor.empty() || !registry::problem_with_id(drain.successor));
+}
+bool is_allowed(const registry::SetMeta& change) {
+  return is_client(change.member) && change.member.incarnation != 0 &&
+         !registry::problem_with(change.meta);
+}
+bool is_allowed(const registry::ReportLapse& report) {
+  return is_client(report.member);
+}
+
+/// The other commands are the leader's alone.
+bool is_allowed(const auto&) {
   return false;
 }
 
 /// Whether a successor may be waiting for it.
 bool is_release(const Requests::Action& action) {
-  return std::holds_alternative<registry::Evict>(action) ||
+  return std::holds_alternative<registry::Dismiss>(action) ||
          std::holds_alternative<registry::ReleaseShards>(action);
-}
-
-/// Only of an operator.
-std::optional<registry::LeaseName> removal_of(const Requests::Action& action) {
-  const auto* const evict = std::get_if<registry::Evict>(&action);
-  if (evict == nullptr || evict->cause != registry::Cause::removed || evict->leases.size() != 1) {
-    return std::nullopt;
-  }
-  return evict->leases.front();
 }
 
 }  // namespace
@@ -135,31 +136,36 @@ void Requests::begin_session() {
 }
 
 void Requests::begin(Waiting waiting, const Moment& moment) {
-  registry::Command command;
-  command.request = {.client = session_,
-                     .sequence = last_sequence_ + 1,
-                     .answered_below = is_established_ ? lowest_open() : 1};
-  auto claim = Claim::of(waiting.action, moment.registry);
-  if (claim) command.request = claim->request_id(moment.registry);
-  const Key key{command.request.client, command.request.sequence};
-  if (claim && (claim->is_in_vain(moment.registry) || open_.contains(key))) {
-    registry::Result result;
-    result.status = registry::Status::id_in_use;
-    return answer(waiting.token, std::move(result), moment);
+  using registry::upgrade::PreviousRequest;
+  registry::Command command{.request = {.client = session_,
+                                        .sequence = last_sequence_ + 1,
+                                        .answered_below = is_established_ ? lowest_open() : 1},
+                            .action = std::move(waiting.action),
+                            .time = moment.wall_time};
+  std::unique_ptr<PreviousRequest> previous;
+  if (moment.registry.has_version_7()) {
+    registry::encode(command, encoded_);
+  } else if (auto translated = PreviousRequest::translate(command, moment.registry)) {
+    previous = std::make_unique<PreviousRequest>(*std::move(translated));
+    encoded_ = registry::upgrade::encode_old(command);
+  } else {
+    return answer(waiting.token, std::move(translated).error(), moment);
   }
-  const auto removal = removal_of(waiting.action);
-  command.action = std::move(waiting.action);
-  registry::encode(command, encoded_);
+  const Key key{command.request.client, command.request.sequence};
+  // Only the translated claims of one id share a session.
+  if (open_.contains(key)) {
+    return answer(waiting.token,
+                  registry::Result{.status = registry::Status::id_in_use, .group = {}}, moment);
+  }
   if (!registry::is_small_enough(encoded_)) {
     return answer(waiting.token, std::unexpected(RequestFailure::too_large), moment);
   }
-  if (!claim) ++last_sequence_;
+  if (key.first == session_) ++last_sequence_;
   open_alarms_.set(key, waiting.until);
   open_.emplace(key, Open{.token = waiting.token,
                           .proposal = proposals_.add(encoded_, moment),
                           .until = waiting.until,
-                          .removal = removal,
-                          .claim = std::move(claim)});
+                          .previous = std::move(previous)});
   if (is_mutant(Mutant::proposal_is_answer)) {
     registry::Result result;
     result.number = 1;
@@ -188,22 +194,14 @@ void Requests::on_committed(const registry::RequestId& id, registry::Result resu
   const auto at = open_.find({id.client, id.sequence});
   if (at == open_.end()) return;
   const Open open = take(at);
-  if (open.claim) result = open.claim->result(std::move(result), moment.registry);
-  if (!was_asked_again(open, result, moment)) answer(open.token, std::move(result), moment);
+  if (!open.previous) {
+    answer(open.token, std::move(result), moment);
+  } else if (auto again = open.previous->to_repeat(result)) {
+    enqueue({.token = open.token, .action = *std::move(again), .until = open.until}, moment);
+  } else {
+    answer(open.token, open.previous->result(std::move(result), moment.registry), moment);
+  }
   pump(moment);
-}
-
-/// Who joins again while an operator removes him is removed all the same.
-bool Requests::was_asked_again(const Open& open, const registry::Result& result,
-                               const Moment& moment) {
-  if (!open.removal || result.status != registry::Status::lease_renewed) return false;
-  registry::LeaseName lease = *open.removal;
-  const registry::Group* const group = moment.registry.find(lease.group);
-  const registry::Member* const member = group == nullptr ? nullptr : group->find(lease.id);
-  if (member == nullptr || open.until <= moment.now) return false;
-  lease.granted = member->granted;
-  submit(open.token, registry::Evict{registry::Cause::removed, {lease}}, open.until, moment);
-  return true;
 }
 
 void Requests::on_refused(const ProposalRefused& refused, const Moment& moment) {

@@ -4,16 +4,16 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
+#include <memory>
 #include <utility>
 
 #include "base/recycling.hpp"
 #include "base/time.hpp"
 #include "protocol/consensus/coordinator/agreement_parts.hpp"
 #include "protocol/consensus/coordinator/alarms.hpp"
-#include "protocol/consensus/coordinator/claim.hpp"
 #include "protocol/consensus/coordinator/proposals.hpp"
 #include "protocol/registry/commands.hpp"
+#include "protocol/registry/upgrade/previous_request.hpp"
 
 namespace rollcall::consensus {
 
@@ -25,7 +25,7 @@ namespace rollcall::consensus {
 /// first begins the session. If other sessions have displaced it, a new session begins before the
 /// next request is numbered: nothing was proposed under the new name, so nothing can be done twice.
 ///
-/// A Claim is numbered in a session of its own.
+/// Until the registry has version 7, each request is translated for the previous release.
 ///
 /// The window limits the range of numbers, not their count: while the lowest request is open, the
 /// registry holds at most requests_open_max results.
@@ -61,10 +61,7 @@ class Requests {
     RequestToken token{};
     Proposals::Id proposal{};
     Instant until{};
-    /// The member that an operator removes, under the name of its new lease if the old one is gone
-    /// in the meantime.
-    std::optional<registry::LeaseName> removal;
-    std::optional<Claim> claim;
+    std::unique_ptr<registry::upgrade::PreviousRequest> previous;
   };
   struct Waiting {
     RequestToken token{};
@@ -81,7 +78,6 @@ class Requests {
   [[nodiscard]] std::uint64_t lowest_open() const;
   /// Takes an open request out, whatever became of it.
   Open take(RecyclingMap<Key, Open>::iterator at);
-  bool was_asked_again(const Open& open, const registry::Result& result, const Moment& moment);
 
   std::size_t open_max_;
   std::size_t waiting_max_;

@@ -131,8 +131,7 @@ void ShardKeeper::on_deadline(const Moment& moment) {
   while (const auto name = alarms_.take_due(moment.now)) {
     Times& times = groups_.at(*name);
     if (auto action = decide(*moment.registry.find(*name), times, moment.now)) {
-      const ByteVector command = registry::encode({.request = {}, .action = *std::move(action)});
-      proposed_for_[proposals_.add(command, moment)] = *name;
+      proposed_for_[proposals_.add(moment.encode(*std::move(action)), moment)] = *name;
       times.is_proposing = true;
     }
     set_alarm(*name, moment);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/consensus/replica/bootstrap.hpp"
 
+#include <algorithm>
+
 #include "protocol/consensus/mutants.hpp"
 #include "protocol/consensus/replica/log_id.hpp"
 #include "protocol/registry/commands.hpp"
@@ -90,9 +92,11 @@ void Bootstrap::begin_log() {
                                .wanted = static_cast<std::uint8_t>(config.voters_wanted),
                                .seats = 1,
                                .names = {{self(), config.self}}};
-  if (!config.is_lasting) return log_.input(&raft::Raft::bootstrap, alone);
-  log_.input(&raft::Raft::bootstrap_with, alone,
-             registry::first_command(std::chrono::seconds(context_.unix_now())));
+  const bool has_old_member = std::ranges::any_of(
+      context_.peers, [](const Peer& peer) { return peer.takes_part && !peer.knows_version_7; });
+  if (has_old_member && !config.is_lasting) return log_.input(&raft::Raft::bootstrap, alone);
+  const std::chrono::seconds tokens_from(config.is_lasting ? context_.unix_now() : 0);
+  log_.input(&raft::Raft::bootstrap_with, alone, registry::first_command(tokens_from));
 }
 
 /// Members that remember their cluster, but have all lost its log, follow a successor.

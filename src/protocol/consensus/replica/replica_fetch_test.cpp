@@ -325,7 +325,7 @@ TEST(ReplicaServeTest, AnswersAtOnceWhatItHasAndHoldsWhatItHasNot) {
   voter.hear("x"_host, question(0));
   const auto first = voter.only<FetchReply>();
   const auto& entries = std::get<FetchedEntries>(first.what);
-  ASSERT_EQ(entries.entries.size(), 1U);
+  ASSERT_EQ(entries.entries.size(), 2U) << "the log begins with its version";
   EXPECT_EQ(first.leader, "a"_host);
   EXPECT_EQ(first.voters, std::vector<std::string>{"a"_host});
 
@@ -355,7 +355,7 @@ TEST(ReplicaServeTest, GivesEachOfManyFollowersLessAtATime) {
     voter.sent.clear();
     voter.hear("x"_host, question(0));
     const auto fetched = std::get<FetchedEntries>(voter.only<FetchReply>().what);
-    EXPECT_EQ(fetched.entries.size(), count);
+    EXPECT_EQ(fetched.entries.size(), 1 + count) << "the log begins with its version";
     EXPECT_EQ(fetched.upto == fetched.applied, count == 100);
   }
 }

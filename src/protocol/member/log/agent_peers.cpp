@@ -31,6 +31,7 @@ void read_advertisement(const gossip::Record& record, consensus::Peer& peer) {
   peer.cannot_store = vote->cannot_store;
   peer.has_seen_fork = vote->has_seen_fork;
   peer.cannot_apply = vote->cannot_apply;
+  peer.knows_version_7 = vote->knows_version_7;
   peer.avoids_leading = vote->avoids_leading;
 }
 
@@ -41,7 +42,7 @@ consensus::Peer to_peer(const gossip::MemberTable& table, gossip::Slot slot) {
   peer.life = record.life;
   peer.state = record.state;
   peer.address = to_text(record.address);
-  peer.takes_part = false;
+  peer.takes_part = peer.knows_version_7 = false;
   peer.was_forced_out = record.state == consensus::Peer::State::left &&
                         !record.witness.is_nobody() && record.witness != record.life.id;
   if (const auto zone = gossip::tag_of(table, slot, zone_tag)) peer.zone = *zone;

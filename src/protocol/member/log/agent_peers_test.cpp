@@ -24,7 +24,8 @@ TEST(AdvertisementTest, SaysTheSameWhenItIsReadBack) {
   const Advertisement voter{.voter = 0xabc, .log = some_log, .expects = 3};
   const Advertisement waiting{.voter = 7, .log = {}, .expects = 5};
 
-  EXPECT_EQ(advertisement_text(voter), "0000000000000abc.0123456789abcdeffedcba9876543210.3.r3456");
+  EXPECT_EQ(advertisement_text(voter),
+            "0000000000000abc.0123456789abcdeffedcba9876543210.3.r34567");
   EXPECT_EQ(parse_advertisement(advertisement_text(voter)), voter);
   EXPECT_EQ(parse_advertisement(advertisement_text(waiting)), waiting);
   EXPECT_EQ(parse_advertisement(advertisement_text({})), Advertisement{})
@@ -37,9 +38,11 @@ TEST(AdvertisementTest, SaysTheSameWhenItIsReadBack) {
                               .is_stopping = true,
                               .is_preferred = true};
   EXPECT_EQ(parse_advertisement(advertisement_text(leaving)), leaving);
-  EXPECT_EQ(parse_advertisement("0000000000000007..0.zm9"),
+  EXPECT_EQ(parse_advertisement("0000000000000007..0.zm79"),
             (Advertisement{.voter = 7, .votes_from_memory = true}))
       << "a later version says more";
+  EXPECT_EQ(parse_advertisement("0000000000000007..0.r3456"),
+            (Advertisement{.voter = 7, .knows_version_7 = false}));
   Tags own{{std::string(advertisement_tag), advertisement_text(leaving) + "65535"}};
   add_version_tag(own);
   own.emplace(gossip::Lineage::tag, "0123456789abcdef");

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/member/log/status_pacer.hpp"
 #include "protocol/member/mutants.hpp"
 
 namespace rollcall::member {
@@ -57,26 +56,9 @@ std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus
   gate_.on_status(of_log);
   agreement_->on_status(of_log, now, effects);
   is_log_current_ = of_log.stale_for < stale_forever;
-  if (has_gap(now) || of_log.stale_for > Duration::zero()) {
-    last_token_before_gap_ = last_token_;
-    has_read_since_gap_ = false;
-  }
   if (is_log_current_) current_at_ = now - of_log.stale_for;
   stale_guard_.on_status(status(of_log, now).stale_for, now);
   return voter_counts_.on_status(of_log, now, effects);
-}
-
-/// During a run of writes, a status comes in each busy interval. A longer gap may be a pause.
-bool AgreementFront::has_gap(Instant now) const {
-  return !current_at_ || now - *current_at_ > 3 * StatusPacer::busy_interval;
-}
-
-/// A leader has every acknowledged write, unless it was replaced during a pause. Its status cannot
-/// rule that out, because it may rest on frames from before the pause. Only a later read can.
-bool AgreementFront::must_read_before(const registry::Join& join, Instant now) const {
-  // Only the registry knows which entry a join of `auto` means.
-  if (consensus::only_creates(join) || join.group == registry::auto_group) return false;
-  return !agreement_->leadership().is_leading || has_gap(now) || !has_read_since_gap_;
 }
 
 void AgreementFront::set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until,
@@ -85,16 +67,12 @@ void AgreementFront::set_voters(consensus::RequestToken token, std::uint8_t want
   agreement_->read(token, until, now, effects);
 }
 
-void AgreementFront::remove(consensus::RequestToken token, const consensus::Removal& removal,
-                            Instant until, Instant now, consensus::AgreementEffects& effects) {
-  removals_.start(token, {removal, until}, {*agreement_, now, effects});
-}
-
-void AgreementFront::end_lease(const consensus::Removal& removal, Instant now,
+void AgreementFront::end_lease(const registry::Dismiss& dismiss, Instant now,
                                consensus::AgreementEffects& effects) {
-  const Removals::Request request{
-      .removal = removal, .until = now + timeout_max, .has_caller = false};
-  removals_.start(next_token(), request, {*agreement_, now, effects});
+  if (!ending_members_.insert(dismiss.member).second) return;
+  const consensus::RequestToken token = next_token();
+  ending_.emplace(token, dismiss.member);
+  submit(token, dismiss, now + timeout_max, now, effects);
 }
 
 void AgreementFront::end_leases(std::vector<registry::MemberName> holders, Instant now,
@@ -105,21 +83,22 @@ void AgreementFront::end_leases(std::vector<registry::MemberName> holders, Insta
   end_waiting_leases({*agreement_, now, effects});
 }
 
-void AgreementFront::end_next_lease(const Removals::Step& step) {
+void AgreementFront::end_next_lease(const StaleGuard::Step& step) {
   std::vector<registry::MemberName> holders = std::move(to_end_.front());
   to_end_.pop_front();
-  end_lease({std::move(holders.back()), registry::Cause::expired}, step.now, step.effects);
+  end_lease({std::move(holders.back()), registry::Dismiss::Reason::process_ended}, step.now,
+            step.effects);
   holders.pop_back();
   if (!holders.empty()) to_end_.push_back(std::move(holders));
 }
 
-void AgreementFront::end_waiting_leases(const Removals::Step& step) {
-  while (!to_end_.empty() && removals_.count_without_caller() < ending_max) end_next_lease(step);
+void AgreementFront::end_waiting_leases(const StaleGuard::Step& step) {
+  while (!to_end_.empty() && ending_.size() < ending_max) end_next_lease(step);
 }
 
 AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEffects& effects,
                                             std::size_t first) {
-  const Removals::Step step{*agreement_, now, effects};
+  const StaleGuard::Step step{*agreement_, now, effects};
   const auto at = [&effects](std::size_t index) {
     return effects.begin() + static_cast<std::ptrdiff_t>(index);
   };
@@ -140,26 +119,25 @@ AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEff
 
 /// It waits until a read can succeed, so that a member without a log can sleep. A read from etcd
 /// needs no leader.
-void AgreementFront::ask_for_proof(const Removals::Step& step) {
+void AgreementFront::ask_for_proof(const StaleGuard::Step& step) {
   if (gate_.has_caught_up() || proof_) return;
   if (agreement_->leadership().leader.empty() && !is_log_current_) return;
   agreement_->read(proof_.emplace(next_token()), step.now + timeout_max, step.now, step.effects);
 }
 
-bool AgreementFront::consume(const consensus::AgreementEffect& effect, const Removals::Step& step) {
+bool AgreementFront::consume(const consensus::AgreementEffect& effect,
+                             const StaleGuard::Step& step) {
   if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
-    if (read->result && std::to_underlying(read->token) > last_token_before_gap_) {
-      has_read_since_gap_ = true;
-    }
     if (read->token != proof_) {
-      return stale_guard_.consume(*read, step) || removals_.consume(*read, step) ||
-             voter_counts_.consume(*read, step.effects);
+      return stale_guard_.consume(*read, step) || voter_counts_.consume(*read, step.effects);
     }
     proof_.reset();
     return true;
   }
   if (const auto* const answer = std::get_if<consensus::Answered>(&effect)) {
-    if (!removals_.consume(*answer, step)) return false;
+    const auto ended = ending_.extract(answer->token);
+    if (ended.empty()) return false;
+    ending_members_.erase(ended.mapped());
     end_waiting_leases(step);
     return true;
   }
@@ -200,7 +178,10 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
   of_log.outdated_absent = outdated_;
   of_log.stale_for = stale_guard_.corrected(of_log.stale_for, now);
   of_log.leases = agreement_->leases();
-  if (is_open()) of_log.usage = agreement_->registry().usage();
+  if (is_open()) {
+    of_log.usage = agreement_->registry().usage();
+    of_log.registry_version = agreement_->registry().has_version_7() ? 7 : 6;
+  }
   if (!of_log.unready && is_leader_outdated()) of_log.unready = {Kind::led_before_restart};
   // A member can be up to date while its own proposals are lost, or while nothing is committed.
   const bool is_stuck = agreement_->writes_wait_since() <= now - consensus::Timing::stale_max;

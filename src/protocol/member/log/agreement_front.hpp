@@ -3,13 +3,14 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "protocol/consensus/coordinator/agreement.hpp"
 #include "protocol/member/log/read_gate.hpp"
-#include "protocol/member/log/removals.hpp"
 #include "protocol/member/log/stale_guard.hpp"
 #include "protocol/member/log/voter_count_requests.hpp"
 #include "rollcall/groups.hpp"
@@ -63,11 +64,9 @@ class AgreementFront {
               consensus::AgreementEffects& effects) {
     stale_guard_.submit(token, std::move(action), until, {*agreement_, now, effects});
   }
-  /// Its answer is one consensus::Answered.
-  void remove(consensus::RequestToken token, const consensus::Removal& removal, Instant until,
-              Instant now, consensus::AgreementEffects& effects);
-  /// Waits up to timeout_max for a majority. If this fails, the lease runs out.
-  void end_lease(const consensus::Removal& removal, Instant now,
+  /// Waits up to timeout_max for a majority. If this fails, the lease runs out. It is not
+  /// answered, and does nothing if one for the same member is under way.
+  void end_lease(const registry::Dismiss& dismiss, Instant now,
                  consensus::AgreementEffects& effects);
   /// Ends the leases of one process that has died. Beyond `ending_max` at once, dead processes take
   /// turns, so that one lease does not wait behind thousands of another process.
@@ -83,9 +82,6 @@ class AgreementFront {
   /// Whether reads are answered, and Changed and Reset are published.
   [[nodiscard]] bool is_open() const { return gate_.is_open(); }
   [[nodiscard]] bool is_stale(Instant now) const { return stale_guard_.is_stale(now); }
-  /// Whether read() must come before this join. A join that may change an entry takes the lease
-  /// and the origin from that entry, so this copy must have every acknowledged write.
-  [[nodiscard]] bool must_read_before(const registry::Join& join, Instant now) const;
   /// The last leader that was announced. See also consensus::may_name_leader().
   [[nodiscard]] const std::optional<ClusterLeader>& leader() const { return leader_; }
   /// The life that the last BeginNewLife ends.
@@ -96,28 +92,27 @@ class AgreementFront {
   [[nodiscard]] consensus::LogStatus status(consensus::LogStatus of_log, Instant now) const;
 
  private:
-  void ask_for_proof(const Removals::Step& step);
+  void ask_for_proof(const StaleGuard::Step& step);
   /// Returns true if the driver must not see the effect.
-  bool consume(const consensus::AgreementEffect& effect, const Removals::Step& step);
-  void end_next_lease(const Removals::Step& step);
-  void end_waiting_leases(const Removals::Step& step);
+  bool consume(const consensus::AgreementEffect& effect, const StaleGuard::Step& step);
+  void end_next_lease(const StaleGuard::Step& step);
+  void end_waiting_leases(const StaleGuard::Step& step);
   News take_news();
   [[nodiscard]] bool is_leader_outdated() const;
-  [[nodiscard]] bool has_gap(Instant now) const;
 
   consensus::Agreement* agreement_;
   std::string self_;
   std::uint64_t last_token_ = 0;
   ReadGate gate_;
   StaleGuard stale_guard_;
-  Removals removals_;
+  // The requests of end_lease() that are under way, and their members.
+  std::map<consensus::RequestToken, registry::MemberName> ending_;
+  std::set<registry::MemberName> ending_members_;
   std::deque<std::vector<registry::MemberName>> to_end_;  // by process; none is empty
   VoterCountRequests voter_counts_;
   std::optional<consensus::RequestToken> proof_;  // the read that is to open the gate
   bool is_log_current_ = false;                   // by the engine's own account
   std::optional<Instant> current_at_;
-  std::uint64_t last_token_before_gap_ = 0;  // the last gap between up-to-date statuses
-  bool has_read_since_gap_ = false;          // a read with a later token has succeeded
   std::optional<ClusterLeader> leader_;
   std::uint64_t announced_view_ = 0;
   LifeId own_life_;

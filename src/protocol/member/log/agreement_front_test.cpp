@@ -66,69 +66,14 @@ TEST_F(AgreementFrontTest, AnnouncesThePresentStateAfterItsOwnRead) {
   EXPECT_TRUE(effects_.empty());
 }
 
-TEST_F(AgreementFrontTest, AFollowerReadsBeforeEveryJoinThatMayChangeAnEntry) {
+TEST_F(AgreementFrontTest, ProposesAJoinWithoutARead) {
   hear_leader();
   confirm_read();
-  registry::Join join{"jobs", {.id = "a"}};
 
-  EXPECT_TRUE(front_.must_read_before(join, {}));
-  join.member.ttl = std::chrono::seconds(2);
-  EXPECT_TRUE(front_.must_read_before(join, {}));
-  join.member.meta = {{std::string(claim_meta_key), ""}};
-  EXPECT_FALSE(front_.must_read_before(join, {}));
-}
+  front_.submit(front_.next_token(), registry::Join{"jobs", {.id = "a"}}, never, {}, effects_);
 
-/// It has made a read, and is up to date.
-class LeadingFrontTest : public AgreementFrontTest {
- protected:
-  LeadingFrontTest() {
-    give(consensus::Leadership{.is_leading = true, .term = 2, .leader = "db1"});
-    finish(begin_read());
-  }
-
-  consensus::ReadToken begin_read() {
-    front_.read(front_.next_token(), never, now_, effects_);
-    return std::get<consensus::ReadFromLog>(effects_.back()).token;
-  }
-  void finish(consensus::ReadToken read) {
-    effects_.clear();
-    agreement_.on_log(consensus::ReadReady{read}, now_, effects_);
-    front_.review(now_, effects_);
-  }
-  [[nodiscard]] bool must_read() const {
-    return front_.must_read_before({"jobs", {.id = "a"}}, now_);
-  }
-
-  Instant now_{};
-};
-
-TEST_F(LeadingFrontTest, NeedsNoReadBeforeAJoinWhileItIsBusy) {
-  for (int i = 0; i < 100; ++i) {
-    now_ += StatusPacer::busy_interval;
-    EXPECT_FALSE(must_read());
-    front_.on_status(of_log_, now_, effects_);
-  }
-}
-
-TEST_F(LeadingFrontTest, TrustsNothingButANewReadAfterAPause) {
-  const consensus::ReadToken before_pause = begin_read();
-
-  now_ += consensus::Timing().election_timeout;
-  EXPECT_TRUE(must_read());
-  front_.on_status(of_log_, now_, effects_);
-  EXPECT_TRUE(must_read());
-  finish(before_pause);
-  EXPECT_TRUE(must_read());
-
-  finish(begin_read());
-  EXPECT_FALSE(must_read());
-}
-
-TEST_F(LeadingFrontTest, ReadsBeforeAJoinOnceItsStatusWasStale) {
-  now_ += StatusPacer::busy_interval;
-  of_log_.stale_for = StatusPacer::busy_interval;
-  front_.on_status(of_log_, now_, effects_);
-  EXPECT_TRUE(must_read());
+  ASSERT_EQ(effects_.size(), 1U);
+  EXPECT_TRUE(std::holds_alternative<consensus::ProposeToLog>(effects_.back()));
 }
 
 TEST_F(AgreementFrontTest, ALeaderWhoseReplayHasStoppedAnswersNothing) {
@@ -165,27 +110,6 @@ TEST_F(AgreementFrontTest, AForkWithdrawsReadsAndTheLeader) {
   EXPECT_FALSE(front_.gate().should_wait(ReadGate::wait_max));
   EXPECT_FALSE(front_.leader());
   EXPECT_EQ(front_.current_at(), Instant());
-}
-
-TEST_F(AgreementFrontTest, RepeatsARemovalThatARenewalHasOvertaken) {
-  const auto proposal = [this] {
-    return registry::decode_command(std::get<consensus::ProposeToLog>(effects_.back()).command)
-        .value();
-  };
-  registry::Join join{.group = "db", .member = {}};
-  join.member.id = "primary";
-  join.member.ttl = std::chrono::seconds(10);
-  hear_leader();
-  commit({{}, join});
-  front_.end_lease({{"db", "primary"}, registry::Cause::expired}, {}, effects_);
-  const registry::Command overtaken = proposal();
-
-  commit({{}, join});
-  commit(overtaken);
-  ASSERT_NE(agreement_.registry().find_member({"db", "primary"}), nullptr);
-  commit(proposal());
-
-  EXPECT_EQ(agreement_.registry().find_member({"db", "primary"}), nullptr);
 }
 
 TEST_F(AgreementFrontTest, TheLeasesOfDeadProcessesTakeTurnsAndAllEnd) {

@@ -60,6 +60,7 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
                              const consensus::LogId& log, const consensus::Agreement& agreement) {
   of_log.avoids_leading = config.avoids_leading;
+  of_log.knows_version_7 = config.knows_version_7;
   if (agreement.stopped_at() != never) of_log.cannot_apply = true;
   if (of_log.voter == 0) of_log.followed_log = log;  // etcd has it
   return of_log;

@@ -2,12 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/member/log/lost_leases.hpp"
 
-#include "protocol/registry/origin.hpp"
-
 namespace rollcall::member {
 
 LostLease LostLease::of(const registry::Loss& loss) {
-  const auto origin = registry::origin_of(loss.member).value_or(registry::Origin());
+  const registry::Origin origin = loss.member.origin();
   return {.group = loss.group,
           .id = std::string(loss.member.id()),
           .reason = to_text(loss.reason),

@@ -41,10 +41,11 @@ void StaleGuard::submit(consensus::RequestToken token, registry::Action action, 
                         const Step& step) {
   const auto* const join = std::get_if<registry::Join>(&action);
   const bool starts_lease = join != nullptr && join->member.ttl > Duration::zero();
-  if (!starts_lease || !is_stale(step.now) || is_mutant(StaleMutant::renews)) {
+  const bool is_too_stale = starts_lease && is_stale(step.now) && !is_mutant(StaleMutant::renews);
+  if (!is_too_stale && !step.agreement.must_read_before(action)) {
     return step.agreement.submit(token, std::move(action), until, step.now, step.effects);
   }
-  open_.emplace(token, OpenRead{.asked_at = step.now, .until = until, .join = std::move(action)});
+  open_.emplace(token, OpenRead{.asked_at = step.now, .until = until, .write = std::move(action)});
   step.agreement.read(token, until, step.now, step.effects);
 }
 
@@ -54,17 +55,17 @@ bool StaleGuard::consume(const consensus::ReadAnswered& answer, const Step& step
   if (found.empty()) return false;
   OpenRead& open = found.mapped();
   if (answer.result) proven_at_ = std::max(proven_at_.value_or(open.asked_at), open.asked_at);
-  if (!open.renewal && !open.join) return false;
+  if (!open.renewal && !open.write) return false;
   if (!answer.result) {
     // The request was never sent, so its outcome is known.
     const std::unexpected failure(answer.result.error() == overloaded ? overloaded : no_leader);
-    if (open.join) {
+    if (open.write) {
       step.effects.emplace_back(consensus::Answered{answer.token, failure});
     } else {
       step.effects.emplace_back(consensus::HeartbeatAnswered{answer.token, failure});
     }
-  } else if (open.join) {
-    step.agreement.submit(answer.token, *std::move(open.join), open.until, step.now, step.effects);
+  } else if (open.write) {
+    step.agreement.submit(answer.token, *std::move(open.write), open.until, step.now, step.effects);
   } else {
     step.agreement.heartbeat(answer.token, *std::move(open.renewal), open.until, step.now,
                              step.effects);

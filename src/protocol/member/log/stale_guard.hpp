@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "protocol/member/log/removals.hpp"
+#include "protocol/consensus/coordinator/agreement.hpp"
 #include "rollcall/error.hpp"
 
 namespace rollcall::member {
@@ -15,13 +15,19 @@ namespace rollcall::member {
 /// but their holders would never hear of their turn, and would block everybody behind them.
 ///
 /// A member is stale when its copy has been out of date for Timing::stale_max. It then makes a
-/// linearizable read before each such request, and the request fails if that does.
+/// linearizable read before each such request, and the request fails if that does. The same goes
+/// for a write for which Agreement::must_read_before() asks.
 ///
 /// Limits:  one entry for each open read of the agreement.
 /// Threads: none; the caller serialises calls.
 class StaleGuard {
  public:
-  using Step = Removals::Step;
+  /// One input of the agreement.
+  struct Step {
+    consensus::Agreement& agreement;
+    Instant now{};
+    consensus::AgreementEffects& effects;
+  };
 
   /// `stale_for` is stale_forever until the member has caught up. Its age then counts from the
   /// first status, so that a restart costs no renewal.
@@ -43,7 +49,7 @@ class StaleGuard {
     Instant asked_at{};
     Instant until{};
     std::optional<registry::MemberName> renewal = {};
-    std::optional<registry::Action> join = {};
+    std::optional<registry::Action> write = {};
   };
 
   std::optional<Instant> current_at_;

@@ -49,6 +49,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.is_preferred) text += 'p';
   // Release 0.4 uses its oldest rules beside a member without these.
   text += vote.voter != 0 ? "r3456" : "3456";
+  if (vote.knows_version_7) text += '7';
   if (vote.avoids_leading) text += 'n';
   if (vote.cannot_store) text += 'd';
   if (vote.has_seen_fork) text += 'f';
@@ -80,7 +81,8 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .avoids_leading = flags.contains('n'),
                        .cannot_store = flags.contains('d'),
                        .has_seen_fork = flags.contains('f'),
-                       .cannot_apply = flags.contains('a')};
+                       .cannot_apply = flags.contains('a'),
+                       .knows_version_7 = flags.contains('7')};
 }
 
 bool is_short_lived(Bytes tags) {

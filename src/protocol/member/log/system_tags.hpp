@@ -30,6 +30,7 @@ struct Advertisement {
   bool cannot_store = false;
   bool has_seen_fork = false;
   bool cannot_apply = false;
+  bool knows_version_7 = true;
   /// Not in this tag: the log that it follows, and consensus::Replica::is_tentative().
   consensus::LogId followed_log = {};
   bool is_tentative = false;

@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include "../../condition_swarm_test.hpp"
 #include "../../drain_swarm_test.hpp"
 #include "../../election_swarm_test.hpp"
 #include "../../hold_swarm_test.hpp"
 #include "../../holders_test.hpp"
 #include "../../lasting_faults_test.hpp"
 #include "../../sharing_swarm_test.hpp"
+#include "../../switch_swarm_test.hpp"
 #include "../../unruly_programs_test.hpp"
 #include "client/election/mutants.hpp"
 #include "protocol/consensus/mutants.hpp"
@@ -38,6 +40,30 @@ TEST(BadLeases, AreObjectedTo) {
   expect_objection(LeaseMutant::releases_by_id, deliver_requests_late);
   expect_objection(LeaseMutant::all_end_with_member, lose_the_agent);
   expect_objection(LeaseMutant::restart_is_failure, tie_to_the_member);
+}
+
+TEST(BadConditions, AreObjectedTo) {
+  using enum registry::ConditionMutant;
+  static_assert(mutant_count<registry::ConditionMutant> == 12);
+  expect_objection(loser_overwrites, run_condition_swarm, "ttl was replaced");
+  expect_objection(update_replaces_lease, run_condition_swarm, "ttl was replaced");
+  expect_objection(update_strips_turn, run_condition_swarm, "without a lease");
+  expect_objection(late_update_creates, run_condition_swarm, "without a lease");
+  expect_objection(kinds_mix, run_condition_swarm, "share a group");
+  expect_objection(join_renews_drained, run_condition_swarm, "a drained lease was renewed");
+  expect_objection(meta_of_any_holder, run_condition_swarm, "a former holder has changed");
+  expect_objection(meta_of_drained, run_condition_swarm, "a drained holder has changed");
+  expect_objection(holder_goes_at_once, run_condition_swarm, "two candidates work");
+  expect_objection(successor_ignored, run_condition_swarm, "passed over");
+  expect_objection(old_join_applied, run_switch_swarm, "a join is not converted");
+  expect_objection(switch_forgets_marks, run_switch_swarm, "a drain is lost");
+}
+
+TEST(BadSwitches, AreObjectedTo) {
+  using enum consensus::VersionMutant;
+  static_assert(mutant_count<consensus::VersionMutant> == 2);
+  expect_objection(switches_beside_old_member, run_switch_swarm, "left behind");
+  expect_objection(forgets_absent_member, run_switch_swarm, "cannot come back");
 }
 
 TEST(BadHolds, AreObjectedTo) {
