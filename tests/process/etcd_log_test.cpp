@@ -30,11 +30,11 @@ class EtcdLogLibraryTest : public EtcdMembers {
     if (!until([&] { return leader() != nullptr; })) throw std::runtime_error("nobody leads");
     return *leader();
   }
-  /// Whether all members that run have the same, and so many.
+  /// Whether all members that run have so many commands, after the log's version.
   bool all_have(std::size_t count) {
     return until([&] {
       return std::ranges::all_of(members, [&](const auto& entry) {
-        return !entry.second->engine || entry.second->committed.size() >= count;
+        return !entry.second->engine || entry.second->committed.size() > count;
       });
     });
   }
@@ -64,7 +64,7 @@ TEST_F(EtcdLogLibraryTest, GivesEveryMemberTheSameCommandsInOneOrder) {
   ASSERT_TRUE(until([&] {
     refused = 0;
     for (const auto& [name, member] : members) refused += member->refusals.size();
-    return members.at("a"_host)->committed.size() + refused >= 3 * each;
+    return members.at("a"_host)->committed.size() + refused > 3 * each;
   }));
   ASSERT_TRUE(all_have(3 * each - refused));
   expect_same_everywhere();
@@ -92,7 +92,7 @@ TEST_F(EtcdLogSoloTest, AnotherLeadsAtOnceWhenTheDetectorFindsTheLeaderFailed) {
   EXPECT_GT(await_leader().leaderships.back().term, first_term);
   ASSERT_TRUE(commit(some_follower(), "after"));
   ASSERT_TRUE(all_have(2));
-  EXPECT_EQ((std::vector<std::string>{"1 before", "2 after"}), texts_of(await_leader()));
+  EXPECT_EQ((std::vector<std::string>{"2 before", "3 after"}), texts_of(await_leader()));
 }
 
 TEST_F(EtcdLogLibraryTest, AnotherLeadsWhenTheLeadersLeaseEnds) {
@@ -218,7 +218,7 @@ TEST_F(EtcdLogLibraryTest, LosesNothingWhenAllServersStopAndStart) {
 
   ASSERT_TRUE(commit(some_follower(), "after"));
   EtcdMember& late = add("late");
-  ASSERT_TRUE(until([&] { return late.committed.size() > before.size(); }));
+  ASSERT_TRUE(until([&] { return texts_of(late).size() > before.size(); }));
   ASSERT_TRUE(std::ranges::equal(texts_of(late) | std::ranges::views::take(before.size()), before));
   ASSERT_TRUE(until([&] { return texts_of(late) == texts_of(*members.at("a"_host)); }));
   EXPECT_TRUE(until([&] { return to_text(late.engine->status().trouble).empty(); }));

@@ -152,8 +152,9 @@ std::vector<std::string> EtcdMembers::texts_of(const EtcdMember& member) {
   std::vector<std::string> texts;
   for (const consensus::Committed& one : member.committed) {
     const auto command = registry::decode_command(one.command);
-    texts.push_back(std::to_string(one.index) + " " +
-                    std::get<registry::Join>(command->action).member.id);
+    if (const auto* const join = std::get_if<registry::Join>(&command->action)) {
+      texts.push_back(std::to_string(one.index) + " " + join->member.id);
+    }
   }
   return texts;
 }

@@ -224,19 +224,20 @@ TEST_F(GroupCommandsTest, WhoIsRemovedEndsAndWhoKeepsJoinsAgain) {
   const Running leader = lead("a"_id, *agents[0]);
   ASSERT_TRUE(eventually([&] { return token_in(leader.said()) > 0; }));
   const Running keeper =
-      begin("keeper", *agents[0], {"group", "join", "job", "k"_id, "--keep", "--ttl", "30s"});
-  ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 2; }));
+      begin("keeper", *agents[0], {"group", "join", "web", "k"_id, "--keep", "--ttl", "30s"});
+  ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "web")).size() == 1; }));
 
-  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "k"_id}).status, 0);
+  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "web", "k"_id}).status, 0);
   EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "a"_id}).status, 0);
 
   EXPECT_EQ(leader.child->wait(), 75);
   EXPECT_TRUE(eventually([&] {
     return read_file(keeper.err).find("joining again") != std::string::npos &&
-           ids(group(*agents[0], "job")) == std::vector<std::string>{"k"_id};
+           ids(group(*agents[0], "web")) == std::vector<std::string>{"k"_id};
   }));
   keeper.child->signal(SIGTERM);
   EXPECT_EQ(keeper.child->wait(), 0);
+  EXPECT_TRUE(ids(group(*agents[0], "web", "linearizable")).empty());
   EXPECT_TRUE(ids(group(*agents[0], "job", "linearizable")).empty());
 }
 

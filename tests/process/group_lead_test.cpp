@@ -265,7 +265,7 @@ TEST_F(GroupLeadTest, ACommandAtATerminalIsStoppedContinuedAndInterrupted) {
 TEST_F(GroupLeadTest, WhoWaitsLeadsInAClusterThatWasBegunAnew) {
   const Agents agents = start_voters(1);
   for (const std::string& id : {"b"_id, "c"_id, "d"_id}) {
-    ASSERT_TRUE(is_done(join(*agents[0], "job", id)));
+    ASSERT_TRUE(is_done(join(*agents[0], "job", id, {{"ttl", "1h"}, {"meta", {{"auto", "off"}}}})));
   }
   const Leader leader = lead("a"_id, *agents[0], "true");
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 4; }));

@@ -112,7 +112,7 @@ class ClientTest(unittest.TestCase):
         with client.lead(self.group) as lease, client.watch_group(self.group) as watch:
             self.proxy.refused = {b" /v1/": 503}
             self.assertEqual(len(client.members()), 3)
-            client.join_group(self.group, NEXT)
+            client.join_group(self.group, NEXT, ttl=60, meta={"auto": "off"})
             next(group for group in watch if len(group.members) == 2)
             with self.assertRaises(rollcall.Error):
                 client.register_service("web", 443)
@@ -135,7 +135,7 @@ class ClientTest(unittest.TestCase):
                 pass
         finally:
             paused.agent.send_signal(signal.SIGCONT)
-        self.assertEqual(paused.client().join_group(self.group, NEXT).view, 3)
+        self.assertEqual(paused.client().join_group(self.group, NEXT, ttl=60).view, 3)
 
     def test_commands_take_several_agents_but_change_only_the_first(self):
         def run(*words):

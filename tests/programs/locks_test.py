@@ -77,7 +77,7 @@ class LocksTest(unittest.TestCase):
             with self.client.lead(self.name, meta={f"key{n}": "" for n in range(keys)}, timeout=30):
                 pass
 
-        with self.assertRaisesRegex(rollcall.InvalidOption, "64 keys, including .* adds: auto"):
+        with self.assertRaisesRegex(rollcall.InvalidOption, "64 keys, including auto, which"):
             lead(64)
         lead(63)
 
@@ -360,11 +360,11 @@ class LocksTest(unittest.TestCase):
             entry, = self.machine.ask("GET", f"/v1/groups/{self.path}")[1]["members"]
             self.assertEqual((entry["ttl"], entry["meta"]), ("1h", {"state": "warm"}))
 
-    def test_a_candidate_behind_a_plain_member_is_warned(self):
+    def test_a_candidate_behind_a_plain_member_is_refused(self):
         program = self.other.run(sys.executable, "-c", MEMBER_THAT_LEADS, self.name)
         self.addCleanup(program.end)
 
-        program.says("waiter cannot lead .* plain member")
+        program.says("NotAllowed: .* has plain members")
 
     def test_a_membership_ends_with_its_process(self):
         program = self.other.run(sys.executable, "-c", MEMBER)

@@ -228,7 +228,7 @@ class Vocabulary:
             self.assertRaises(rollcall.Closed, call)
 
     def test_ctrl_c(self):
-        self.it.join_group(self.name, FIRST)
+        self.it.join_group(self.name, FIRST, ttl=3600, meta={"auto": "off"})
         for wait in ("list(it.events())", f"it.lead({self.name!r}, {NEXT!r}).__enter__()",
                      f"rollcall.Client('{new_host()}:19480').wait_until_ready(None)"):
             program = self.run_code("import threading\nthreading.Timer("

@@ -137,7 +137,7 @@ class ShardCommandsTest(unittest.TestCase):
         self.assertIn("there is no group", self.group_command("shards", status=1))
         self.assertIn("has no shards", self.machine.command("group", "shards", "cluster", status=1))
         self.join("w1")
-        self.assertIn("has no worker 'w9'", self.group_command("drain", "w9", status=1))
+        self.assertIn("has no member 'w9'", self.group_command("drain", "w9", status=1))
         self.assertIn("has 12 shards", self.group_command("owner", "--shard", 12, status=2))
         self.assertIn("either a key or --shard", self.group_command("owner", status=2))
         self.group_command("owner", "key", "--shard", 1, status=2)

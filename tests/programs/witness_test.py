@@ -76,8 +76,10 @@ class Witnesses(unittest.TestCase):
 
     def expect_kept(self):
         """A lease that was ended before this write would be gone after it."""
-        # NEXT may be a candidate, which gives up if this join takes its lease away.
-        self.here.client().join_group(self.group, NEXT, ttl=3600)
+        client = self.here.client()
+        # The meta makes NEXT the same kind of member as FIRST.
+        meta = client.group(self.group, linearizable=True).members[0].meta
+        client.join_group(self.group, NEXT, ttl=3600, meta=meta)
         self.assertEqual(self.other.ids(self.group), [FIRST, NEXT])
 
     def expect_gone(self, cause="expired"):

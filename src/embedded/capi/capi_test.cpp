@@ -69,7 +69,9 @@ TEST_F(CInterfaceTest, ALockNamesItsHolderAfterATimeout) {
   EXPECT_STREQ(rollcall_error_message(error),
                "did not get the lock user:7 in time: first holds it");
   EXPECT_EQ(code_of(error), ROLLCALL_TIMEOUT);
-  ASSERT_EQ(code_of(rollcall_member_of(handle_, "user:7", R"({"ttl":"1h"})", -1, &second)), 0);
+  EXPECT_EQ(code_of(rollcall_member_of(handle_, "user:7", R"({"ttl":"1h"})", -1, &second)),
+            ROLLCALL_NOT_ALLOWED);
+  ASSERT_EQ(code_of(rollcall_member_of(handle_, "users", R"({"ttl":"1h"})", -1, &second)), 0);
   EXPECT_NE(rollcall_candidate_token(second, nullptr), 0U);
   rollcall_candidate_free(second);
 }

@@ -42,18 +42,27 @@ void date_origin(MemberSpec& spec, std::optional<WallTime> joined_at) {
   spec.joined_at = spec.agent.empty() ? std::nullopt : joined_at;
 }
 
+/// Apart from the origin. The sizes tell whether the record has further meta, without decoding it.
+bool says_the_same(const MemberSpec& spec, const Record& stored) {
+  const auto is_stored = [&](const MetaEntry& one) { return stored.meta(one.key) == one.value; };
+  const Origin origin = stored.origin();
+  return spec.address == stored.address() && spec.ttl == stored.ttl() &&
+         spec.ends_with == stored.ends_with() && std::ranges::all_of(spec.meta, is_stored) &&
+         spec.check == stored.check() &&
+         content_bytes(spec) - spec.agent.size() - spec.token_name.size() ==
+             stored.content_bytes() - origin.agent.size() - origin.token_name.size();
+}
+
 /// A join that changes nothing else keeps the origin, so that it makes no view. One that changes
 /// the entry keeps the time.
-void keep_origin(MemberSpec& spec, const MemberSpec& stored, WallTime now) {
-  MemberSpec repeated = spec;
-  repeated.life = stored.life;
-  repeated.agent = stored.agent;
-  repeated.token_name = stored.token_name;
-  repeated.joined_at = stored.joined_at;
-  if (repeated == stored) {
-    spec = std::move(repeated);
+void keep_origin(MemberSpec& spec, const Record& stored, WallTime now) {
+  const Origin origin = stored.origin();
+  if (says_the_same(spec, stored)) {
+    spec.agent = origin.agent;
+    spec.token_name = origin.token_name;
+    spec.joined_at = origin.joined_at;
   } else {
-    date_origin(spec, stored.ttl == Duration::zero() ? now : stored.joined_at);
+    date_origin(spec, stored.ttl() == Duration::zero() ? now : origin.joined_at);
   }
 }
 
@@ -61,22 +70,23 @@ std::optional<Status> complete_update(MemberSpec& spec, const Member& present, W
   if (present.state.is_drained && !is_mutant(ConditionMutant::join_renews_drained)) {
     return Status::id_in_use;
   }
-  MemberSpec stored = present.spec.decode();
-  if (spec.claim && *spec.claim != stored.claim.value_or("") &&
-      !is_mutant(ConditionMutant::loser_overwrites)) {
-    return Status::id_in_use;
+  const Record& stored = present.spec;
+  if (spec.claim && !is_mutant(ConditionMutant::loser_overwrites)) {
+    if (*spec.claim != stored.claim().value_or("")) return Status::id_in_use;
+    spec = stored.decode();
+    return std::nullopt;
   }
   keep_auto_key(spec, present);
-  if (stored.claim && !spec.claim && !is_mutant(ConditionMutant::update_replaces_lease)) {
-    stored.life = spec.life;
-    stored.address = std::move(spec.address);
-    stored.meta = std::move(spec.meta);
-    spec = std::move(stored);
+  if (stored.claim() && !spec.claim && !is_mutant(ConditionMutant::update_replaces_lease)) {
+    MemberSpec updated = stored.decode();
+    updated.address = std::move(spec.address);
+    updated.meta = std::move(spec.meta);
+    spec = std::move(updated);
     return std::nullopt;
   }
   if (present.state.takes_turns && spec.ttl == Duration::zero() &&
       !is_mutant(ConditionMutant::update_strips_turn)) {
-    spec.ttl = stored.ttl;
+    spec.ttl = stored.ttl();
   }
   keep_origin(spec, stored, now);
   return std::nullopt;

@@ -29,8 +29,8 @@ bool takes_turns(const Join& join);
 /// Returns why the join is refused, or else makes its spec what the entry is to become. `group` is
 /// null if there is none yet.
 ///
-/// A join with a claim changes no entry that has another. One without a claim changes only the
-/// address and the meta of an entry that has one, and never takes the lease from a turn.
+/// A join with a claim only creates, so a late repeat undoes nothing. One without a claim changes
+/// only the address and the meta of an entry that has one, and never takes the lease from a turn.
 std::optional<Status> complete_join(Join& join, const Group* group, WallTime now);
 
 /// What the entry is with this meta.

@@ -37,6 +37,18 @@ TEST_F(ConditionsTest, LetOnlyTheFirstClaimHaveAnId) {
   EXPECT_EQ(member("a").spec.ttl(), 60s);
 }
 
+TEST_F(ConditionsTest, LetALateJoinWithAClaimUndoNothing) {
+  for (const std::string claim : {"first", ""}) {
+    group_ = "jobs" + claim;
+    const std::uint64_t incarnation = join(candidate("a", claim, 60s)).result.number;
+    ask(SetMeta{{group_, "a", incarnation}, {{"phase", "serving"}}});
+    const MemberSpec expected = member("a").spec.decode();
+
+    EXPECT_EQ(join(candidate("a", claim, 1s), "db2").result.status, Status::unchanged);
+    EXPECT_EQ(member("a").spec.decode(), expected);
+  }
+}
+
 TEST_F(ConditionsTest, LetAJoinWithoutAClaimChangeOnlyTheAddressAndTheMeta) {
   MemberSpec first = candidate("a", "first", 60s);
   first.ends_with = "db1";
