@@ -198,7 +198,7 @@ std::string shell_word(std::string_view text) {
 
 bool is_valid_label(std::string_view text) {
   constexpr std::size_t size_max = 63;  // of DNS
-  return text.size() <= size_max && is_valid_name(text) && text.find('.') == std::string_view::npos;
+  return text.size() <= size_max && is_valid_name(text) && !text.contains('.');
 }
 
 std::string printable(std::string_view text) {

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 
+#include "base/leading.hpp"
 #include "client/election/participant_test.hpp"
 #include "client_stream_test.hpp"
 
@@ -23,6 +24,7 @@ class ClientProcess {
   /// The program may change the candidacy between two steps.
   std::shared_ptr<election::Candidacy> stand(CandidateOptions options, std::string claim = {}) {
     now_ = link.world.now();
+    if (options.needs_turn) options.meta.try_emplace(std::string(auto_meta_key), auto_meta_off);
     const Key key{++last_key_};
     const auto added = participants_[key] = std::make_shared<election::PlainParticipant>(
         std::move(options), std::move(claim), link.agents.size(), now_);

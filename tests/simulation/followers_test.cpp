@@ -76,7 +76,10 @@ TEST_F(IdleFollowers, GetEveryKindOfWriteToTheirOwnGroupAtOnce) {
   const std::vector<registry::Action> writes = {
       registry::Join{"config", spec},
       registry::Leave{"config", spec.id, {}},
-      registry::Evict{registry::Cause::expired, {{"backup", spec.id, 1}, {"config", spec.id, 1}}},
+      registry::Dismiss{{"config", spec.id}, registry::Dismiss::Reason::released},
+      registry::Drain{{"config", spec.id}, ""},
+      registry::SetMeta{{"config", spec.id, 1}, {}},
+      registry::ReportLapse{{"config", spec.id}},
       registry::ReleaseShards{"config", spec.id, {{1, 1}}},
       registry::SetWorker{{"config", spec.id}},
       registry::Join{"auto", spec}};
@@ -87,6 +90,22 @@ TEST_F(IdleFollowers, GetEveryKindOfWriteToTheirOwnGroupAtOnce) {
     world.run_for(20ms);
     EXPECT_EQ(lag_of(1), 0U) << action.index();
   }
+}
+
+TEST_F(IdleFollowers, GetAnExpiryInTheirOwnGroupAtOnce) {
+  world.log(0)->submit(registry::Join{"config", {.id = "billing", .ttl = 10s}}, 1s,
+                       [](const auto&) {});
+  const auto is_there = [this](std::size_t member) {
+    return world.log(member)->registry().find_member({"config", "billing"}) != nullptr;
+  };
+  write_twenty_a_second(40);
+  ASSERT_TRUE(is_there(1));
+  for (int i = 0; i < 400 && is_there(0); ++i) {
+    world.log(1)->attend(consensus::topic_of("config"));
+    write_twenty_a_second(1);
+  }
+  world.run_for(20ms);
+  EXPECT_FALSE(is_there(1));
 }
 
 TEST_F(IdleFollowers, ReadLinearizablyWithoutDelay) {

@@ -66,7 +66,6 @@ class LeaseClient {
                                .shards = options.terms.shards,
                                .hand_over_time = options.terms.hand_over_time,
                                .balance_after = options.terms.balance_after};
-    if (candidate.needs_turn) candidate.meta[std::string(auto_meta_key)] = auto_meta_off;
     for (const auto& [key, value] : options.meta) candidate.meta[key] = value;
     return candidate;
   }

@@ -11,6 +11,10 @@
 #include "cli/commands.hpp"
 #include "cli/lead/group_place.hpp"
 
+namespace CLI {
+class Option;
+}
+
 namespace rollcall::cli {
 
 /// What a client says of itself, as the flags have it.

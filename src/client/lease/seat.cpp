@@ -108,7 +108,7 @@ std::optional<Candidate::Leadership> Seat::leadership() {
 }
 
 std::optional<Candidate::Leadership> Seat::peek_leadership() {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return leadership_of(candidacy_.take_token(lease_now()));
 }
 
@@ -122,7 +122,7 @@ std::optional<Candidate::Leadership> Seat::leadership_of(std::uint64_t token) co
 }
 
 Candidate::Status Seat::status() const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return status_locked();
 }
 
@@ -144,17 +144,17 @@ Candidate::Status Seat::status_locked() const {
 }
 
 std::optional<Error> Seat::error() const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return election_.error();
 }
 
 std::string Seat::note_lapse() {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return election_.on_lapse(lease_now());
 }
 
 Duration Seat::overtime(Duration timeout) const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return candidacy_.overtime(timeout);
 }
 
@@ -176,7 +176,7 @@ void Seat::keep_meta(election::Candidacy::Meta meta) {
 }
 
 bool Seat::resign() {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   if (election_.has_resigned()) return false;
   resigned_at_ = lease_now();
   if (!candidacy_.resign(resigned_at_)) return false;
@@ -189,7 +189,7 @@ void Seat::begin_job() {
 }
 
 bool Seat::end_job() {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return candidacy_.end_job(lease_now());
 }
 
@@ -201,7 +201,7 @@ void Seat::await_leaving(Duration limit) {
 }
 
 void Seat::notify_waiters() {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   changed_.notify_all();
 }
 
@@ -227,7 +227,7 @@ void Seat::use_ledger(const std::function<void(election::ShardLedger&, Instant)>
 
 bool Seat::has_shard_news() const {
   if (!has_shards()) return false;
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return ledger_.has_events(lease_now()) || candidacy_.final_error(lease_now());
 }
 
@@ -245,14 +245,14 @@ std::expected<void, Error> Seat::await_shard_events(Instant until, const std::st
 void Seat::close_callbacks() {
   queue_->close();
   std::shared_ptr<const Callbacks> dropped;  // destroyed after the lock is released
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   dropped.swap(callbacks_);
 }
 
 // --- For the event loop --------------------------------------------------------------------------
 
 election::Candidacy::Agenda Seat::apply(const Input& input) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   const Instant now = lease_now();
   if (input) input(candidacy_, now);
   publish(now);
@@ -260,7 +260,7 @@ election::Candidacy::Agenda Seat::apply(const Input& input) {
 }
 
 void Seat::on_answer(Action action, const election::Answer& answer) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   if (answer && !answer->is_watched) why_unwatched_ = backend_.why_unwatched();
   candidacy_.on_answer(action, answer, lease_now());
 }

@@ -156,6 +156,25 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
     publish_state();
   }
 
+ protected:
+  [[nodiscard]] unsigned state() const override {
+    if (!candidate_) return final_state;
+    // Read first, so that an attempt that has won never shows as tried but not leading.
+    const rollcall::Candidate::Status status = candidate_->status();
+    unsigned bits = current().token != 0 ? ROLLCALL_STATE_LEADING : ROLLCALL_STATE_NOT_LEADING;
+    if (status.has_tried) bits |= ROLLCALL_STATE_TRIED;
+    if (seat().error()) bits |= ROLLCALL_STATE_FAILING;
+    if (status.is_watched) bits |= ROLLCALL_STATE_WATCHED;
+    if (!status.why_unwatched.empty()) bits |= ROLLCALL_STATE_UNWATCHED;
+    if (is_closed()) bits |= ROLLCALL_STATE_CLOSED;
+    if (status.has_left) bits |= ROLLCALL_STATE_LEFT;
+    if (has_shard_news()) bits |= ROLLCALL_STATE_SHARD_NEWS;
+    if (leads_once_ && has_led_ && (bits & ROLLCALL_STATE_LEADING) == 0) {
+      bits |= ROLLCALL_STATE_SPENT;
+    }
+    return bits;
+  }
+
  private:
   void end_leadership() {
     wake_for_good();
@@ -174,24 +193,6 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
     for (const auto& one : guards_) {
       if (const auto guard = one.lock()) guard->update(current());
     }
-  }
-
-  [[nodiscard]] unsigned state() const override {
-    if (!candidate_) return final_state;
-    // Read first, so that an attempt that has won never shows as tried but not leading.
-    const rollcall::Candidate::Status status = candidate_->status();
-    unsigned bits = current().token != 0 ? ROLLCALL_STATE_LEADING : ROLLCALL_STATE_NOT_LEADING;
-    if (status.has_tried) bits |= ROLLCALL_STATE_TRIED;
-    if (seat().error()) bits |= ROLLCALL_STATE_FAILING;
-    if (status.is_watched) bits |= ROLLCALL_STATE_WATCHED;
-    if (!status.why_unwatched.empty()) bits |= ROLLCALL_STATE_UNWATCHED;
-    if (is_closed()) bits |= ROLLCALL_STATE_CLOSED;
-    if (status.has_left) bits |= ROLLCALL_STATE_LEFT;
-    if (has_shard_news()) bits |= ROLLCALL_STATE_SHARD_NEWS;
-    if (leads_once_ && has_led_ && (bits & ROLLCALL_STATE_LEADING) == 0) {
-      bits |= ROLLCALL_STATE_SPENT;
-    }
-    return bits;
   }
 
   [[nodiscard]] Leadership current() const {

@@ -12,10 +12,14 @@ struct rollcall_guard {
 
 namespace rollcall::capi {
 
+namespace {
+
 struct MetaDetails {
   Candidate::Meta meta = {};
 };
 BOOST_DESCRIBE_STRUCT(MetaDetails, (), (meta));
+
+}  // namespace
 
 extern "C" {
 

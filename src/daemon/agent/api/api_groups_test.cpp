@@ -17,6 +17,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): that would only fail the tests
 const std::string member_path = "/v1/groups/web/members/<#w1>"_named;
 
 class ApiGroupsTest : public testing::Test {

@@ -61,8 +61,9 @@ void check_lease_call(Call& call, api::LeaseCall& given, std::size_t place) {
     call.refuse_value(field("claim"), given.claim, name_rule);
   }
   const bool sets_meta = given.action == Action::set_meta;
-  if (sets_meta && !given.ticket.empty())
+  if (sets_meta && !given.ticket.empty()) {
     take_incarnation_from_ticket(call, given, field("ticket"));
+  }
   if (sets_meta != given.meta.has_value()) {
     call.refuse(invalid_value("the action set_meta needs this field, and no other action has it",
                               field("meta")));

@@ -98,7 +98,7 @@ std::optional<LogLine> Audit::begin_line(AuditKind kind, const Token& token,
                                          const std::string& request) {
   std::uint64_t omitted = 0;
   if (kind != AuditKind::important) {
-    const std::lock_guard lock(allowances_mutex_);
+    const std::scoped_lock lock(allowances_mutex_);
     if (allowances_.size() > remembered_max) allowances_.clear();
     Allowance& allowance = allowances_[{token.hash, kind}];
     if (!allowance.limit.allow(io::current_instant())) {

@@ -117,7 +117,7 @@ struct Log::Impl {
     const std::string text = text_line(level, message, fields);
     if (is_journal) return priority(level) + text;  // the journal adds the time itself
     spdlog::memory_buf_t stamped;
-    const std::lock_guard lock(stamp_mutex);
+    const std::scoped_lock lock(stamp_mutex);
     stamp.format({"", spdlog::level::info, text}, stamped);
     return {stamped.data(), stamped.size()};
   }

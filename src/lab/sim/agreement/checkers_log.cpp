@@ -47,7 +47,12 @@ void Checkers::on_new_entry(const consensus::Committed& committed) {
   counts_.committed = ledger_.size();
   if (const auto command = registry::decode_command(committed.command)) {
     if (const auto* const evict = std::get_if<registry::Evict>(&command->action)) on_evict(*evict);
-    if (const auto* const one = std::get_if<registry::Dismiss>(&command->action)) on_dismiss(*one);
+    if (const auto* const dismiss = std::get_if<registry::Dismiss>(&command->action)) {
+      // A repeat is answered from its session, and spares a member that has joined again.
+      const auto ruling =
+          registry::Sessions(reference_->sessions()).admit(command->request, committed.index);
+      if (ruling.kind == registry::Sessions::Ruling::Kind::run) on_dismiss(*dismiss);
+    }
     if (const auto* const change = std::get_if<registry::ChangeCluster>(&command->action)) {
       on_change(*change, committed);
     }

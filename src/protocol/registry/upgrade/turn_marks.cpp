@@ -34,7 +34,10 @@ std::vector<Action> TurnMarks::take_due(const Registry& registry, Instant until)
     MemberName& name = due_.front().second;
     const Member* const member = registry.find_member(name);
     const Member* const stored = find_mark(registry, frozen::turns_group, name.group, name.id);
-    if (stored != nullptr && registry.find_member(frozen::target_of_mark(stored->spec))) continue;
+    if (stored != nullptr &&
+        registry.find_member(frozen::target_of_mark(stored->spec)) != nullptr) {
+      continue;
+    }
     const bool has_turn = member != nullptr && member->state.turn_began != WallTime() &&
                           member->spec.origin().joined_at;
     // Marks count towards the registry's limits, so they leave the last tenth to clients.
