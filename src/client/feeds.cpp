@@ -107,7 +107,7 @@ AgentLink::Feed state_feed(api::Watch watch, const char* whole_type,
   const auto reader =
       std::make_shared<io::StateReader<State>>([copy] { return *copy; }, std::move(callback));
   auto resume = [watch = std::move(watch), copy, reader](const std::stop_token&) mutable {
-    copy->reset();  // the agent may follow another log by now
+    (*copy).reset();  // the agent may follow another log by now
     if constexpr (std::same_as<State, Group>) watch.since = reader->seen().since();
     return watch;
   };

@@ -45,13 +45,13 @@ class OwnLeases::File {
   explicit File(std::filesystem::path path) : path_(std::move(path)) {}
 
   void set_pending(std::string body) {
-    const std::lock_guard lock(pending_mutex_);
+    const std::scoped_lock lock(pending_mutex_);
     pending_ = std::move(body);
     is_withdrawn_ = false;
   }
 
   void write_pending() {
-    const std::lock_guard lock(disk_mutex_);
+    const std::scoped_lock lock(disk_mutex_);
     const std::string body = take_pending();
     if (body.empty()) return;
     // A child that starts after this check waits for the lock, and then removes the note.
@@ -64,7 +64,7 @@ class OwnLeases::File {
   }
 
   void withdraw() noexcept {
-    const std::lock_guard lock(disk_mutex_);
+    const std::scoped_lock lock(disk_mutex_);
     withdraw_locked();
   }
 
@@ -72,7 +72,7 @@ class OwnLeases::File {
 
  private:
   std::string take_pending() {
-    const std::lock_guard lock(pending_mutex_);
+    const std::scoped_lock lock(pending_mutex_);
     return std::exchange(pending_, {});
   }
 

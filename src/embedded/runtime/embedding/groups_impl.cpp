@@ -201,16 +201,14 @@ void GroupsImpl::dismiss(const registry::Dismiss& command, Timeout timeout,
   auto checked =
       is_by_operator ? check_removal(name.group, name.id) : check_client(name.group, name.id);
   if (!checked) return done(std::unexpected(std::move(checked).error()));
-  run<Priority::urgent>(loop_, std::move(done),
-                        [command, timeout](AgreementLoop& loop, auto answer) {
-                          loop.submit(command, timeout,
-                                      outcome_of(loop, command.member.group, command.member.id,
-                                                 [answer = std::move(answer)](auto outcome) {
-                                                   if (outcome)
-                                                     outcome->stays = outcome->incarnation != 0;
-                                                   answer(std::move(outcome));
-                                                 }));
-                        });
+  const auto submit = [command, timeout](AgreementLoop& loop, auto answer) {
+    const auto tell = [answer = std::move(answer)](auto outcome) {
+      if (outcome) outcome->stays = outcome->incarnation != 0;
+      answer(std::move(outcome));
+    };
+    loop.submit(command, timeout, outcome_of(loop, command.member.group, command.member.id, tell));
+  };
+  run<Priority::urgent>(loop_, std::move(done), submit);
 }
 
 void GroupsImpl::set_meta(const registry::MemberName& name, const Tags& meta, Timeout timeout,

@@ -155,6 +155,7 @@ TEST_F(VersionsTest, CostABusyLockNoMarksAndLeaveNoneBehind) {
   EXPECT_EQ(marks->size(), 0U);
 }
 
+// NOLINTNEXTLINE(misc-multiple-inheritance): that is how a fixture gets a parameter
 class EitherVersionTest : public VersionsTest, public testing::WithParamInterface<bool> {
  protected:
   EitherVersionTest() : VersionsTest(GetParam()) {}
