@@ -17,6 +17,11 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # On two slow cores, one after the other takes more than 90 minutes.
+        command: [.ci/run, scripts/test tsan]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -37,7 +42,7 @@ jobs:
       - &node
         uses: actions/setup-node@v4
         with: {node-version: 26}
-      - run: .ci/run
+      - run: ${{ matrix.command }}
 
   # The other steps of scripts/release take hours. Run them before you publish these files.
   artefacts:
