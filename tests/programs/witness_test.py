@@ -441,7 +441,10 @@ class Witnesses(unittest.TestCase):
         next(event for event in events if "was restarted" in event.message)
         oldest = next(events)
         self.assertEqual(oldest.index, next(client.events(0)).index)
-        for index, event in enumerate(events, oldest.index + 1):
-            self.assertEqual(event.index, index)
-            if event.user:
-                break
+        client.send_event("verified")
+        # An agent takes a user event while it still joins, so "deployed" may be the oldest.
+        seen = [oldest]
+        while not (seen[-1].user and seen[-1].user.name == "verified"):
+            seen.append(next(events))
+        self.assertEqual([one.index - oldest.index for one in seen], list(range(len(seen))))
+        self.assertEqual([one.user.name for one in seen if one.user], ["deployed", "verified"])
