@@ -41,7 +41,8 @@ rollcall_room(system/os DEPENDS base)
 rollcall_room(protocol/member DEPENDS gossip consensus seal)
 rollcall_room(system/io DEPENDS schema os PCH asio LINKS Boost::headers Threads::Threads OpenSSL::SSL)
 rollcall_room(client/lease DEPENDS election io)
-rollcall_room(embedded/runtime DEPENDS member lease PCH asio
+rollcall_room(embedded/lease_server DEPENDS member election)
+rollcall_room(embedded/runtime DEPENDS lease_server lease PCH asio
               LINKS Boost::headers SQLite3::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
                     ${rollcall_nghttp2})
 rollcall_room(system/http DEPENDS io PCH asio
@@ -51,7 +52,7 @@ rollcall_room(client WITHOUT api election lease DEPENDS api http lease PCH asio
               LINKS nlohmann_json::nlohmann_json Boost::headers)
 # In the order in which a linker wants them.
 set(client_rooms client api http lease io election registry os schema base)
-set(library_rooms client api http runtime lease io election member gossip consensus registry seal os wire schema base)
+set(library_rooms client api http runtime lease_server lease io election member gossip consensus registry seal os wire schema base)
 if(NOT rollcall_has_quic)
   set_source_files_properties(src/embedded/runtime/quic/without_quic.cpp PROPERTIES
     COMPILE_DEFINITIONS ROLLCALL_WITHOUT_QUIC)

@@ -147,7 +147,7 @@ if(ROLLCALL_TESTS)
   rollcall_test_folder(scenario SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 1 SANITIZERS asan
                        LINKS rollcall_sim)
   rollcall_test_folder(simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
-                       SANITIZERS asan LINKS rollcall_lab rollcall_election)
+                       SANITIZERS asan LINKS rollcall_lab rollcall_lease_server)
   rollcall_link_first(rollcall_simulation_tests base wire gossip registry consensus member sim lab)
 endif()
 
@@ -325,8 +325,8 @@ if(ROLLCALL_TESTS)
                         LINKS rollcall_consensus_mutable)
 endif()
 
-# tests/simulation/known_bad/agreement likewise, with both rooms of the agreement, the member and the
-# election. The registry's objects are linked one by one, so that none comes from the right registry
+# tests/simulation/known_bad/agreement likewise, with both rooms of the agreement, the member and both
+# sides of leases. The registry's objects are linked one by one, so that none comes from the right registry
 # behind the consensus room.
 if(ROLLCALL_TESTS)
   get_target_property(registry_sources rollcall_registry SOURCES)
@@ -341,7 +341,8 @@ if(ROLLCALL_TESTS)
   target_link_libraries(rollcall_member_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
   rollcall_set_effort(rollcall_member_mutable computes standard)
   get_target_property(election_sources rollcall_election SOURCES)
-  add_library(rollcall_election_mutable OBJECT EXCLUDE_FROM_ALL ${election_sources})
+  get_target_property(lease_server_sources rollcall_lease_server SOURCES)
+  add_library(rollcall_election_mutable OBJECT EXCLUDE_FROM_ALL ${election_sources} ${lease_server_sources})
   target_compile_definitions(rollcall_election_mutable PUBLIC ROLLCALL_MUTANTS)
   target_link_libraries(rollcall_election_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
   rollcall_set_effort(rollcall_election_mutable computes standard)

@@ -19,7 +19,7 @@ FOLDERS = {
     "registry": "protocol/registry", "consensus": "protocol/consensus", "member": "protocol/member",
     "os": "system/os", "io": "system/io", "http": "system/http", "terminal": "system/terminal",
     "client": "client", "api": "client/api", "election": "client/election", "lease": "client/lease",
-    "runtime": "embedded/runtime", "capi": "embedded/capi",
+    "lease_server": "embedded/lease_server", "runtime": "embedded/runtime", "capi": "embedded/capi",
     "agent": "daemon/agent", "discovery": "daemon/discovery",
     "cli": "cli", "launcher": "cli/launcher",
     "lab": "lab", "sim": "lab/sim", "lab_cli": "lab/cli",
@@ -40,6 +40,8 @@ ROOMS = {
     "consensus": {"base", "registry", "consensus"},
     "member": {
         "base", "schema", "wire", "gossip", "registry", "consensus", "seal", "member", "rollcall"},
+    "lease_server": {
+        "base", "schema", "registry", "consensus", "member", "election", "lease_server", "rollcall"},
     "sim": {
         "base", "schema", "wire", "gossip", "registry", "consensus", "seal", "member", "sim",
         "rollcall"},
@@ -48,7 +50,7 @@ ROOMS = {
     "lab": {"base", "schema", "wire", "gossip", "documents", "charts", "sim", "lab"},
     "runtime": {
         "base", "schema", "wire", "gossip", "registry", "consensus", "runtime", "rollcall",
-        "seal", "os", "io", "election", "lease", "member"},
+        "seal", "os", "io", "election", "lease", "lease_server", "member"},
     "launcher": {"base", "launcher", "os"},
     "http": {"base", "http", "io", "rollcall"},
     "discovery": {"base", "discovery", "io", "runtime", "rollcall"},
@@ -58,7 +60,7 @@ ROOMS = {
     "capi": {"base", "schema", "api", "capi", "io", "lease", "runtime", "rollcall"},
     "agent": {
         "base", "schema", "agent", "api", "discovery", "documents", "http", "runtime", "rollcall",
-        "io", "election", "lease", "seal", "member"},
+        "io", "election", "lease", "lease_server", "seal", "member"},
     "terminal": {"base", "documents", "terminal"},
     "cli": {
         "base", "schema", "agent", "charts", "cli", "documents", "http", "launcher", "rollcall",
@@ -81,7 +83,7 @@ INNER_ROOMS = {
         "embedding", "quic", "node", "etcd", "agreement", "network", "storage"},
 }
 PURE = {
-    "election", "base", "schema", "sim", "rollcall",
+    "election", "lease_server", "base", "schema", "sim", "rollcall",
     *(room for room, folder in FOLDERS.items() if folder.startswith("protocol/"))}
 # Threads share an Identity, so it locks the set of certificates that it has verified.
 MUTEX_OF_IDENTITY = ("src/protocol/seal/identity.hpp", "mutex")
@@ -105,8 +107,6 @@ PARTIES = {
     "gnutls": {"runtime/quic"},
     "ngtcp2": {"runtime/quic"},
     "openssl": {"io/tls"},
-    "spdlog": {"agent", "cli"},
-    "fmt": {"agent", "cli"},
     "CLI": {"agent", "cli", "lab_cli", "terminal"},
 }
 # Parts of a third party that fewer may see than the rest of it.
@@ -120,7 +120,7 @@ TEST_PARTIES = {"gtest", "gmock", "rapidcheck.h", "rapidcheck", "benchmark"}
 COMPUTING = {"arpa/inet.h", "netinet/in.h"}
 # Standard headers that would let the world into a pure room.
 WORLDLY = {
-    "atomic", "condition_variable", "coroutine", "csignal", "ctime", "filesystem", "format",
+    "atomic", "condition_variable", "coroutine", "csignal", "ctime", "filesystem",
     "fstream", "future", "iostream", "latch", "mutex", "random", "semaphore", "shared_mutex",
     "stop_token", "thread",
 }
@@ -203,7 +203,7 @@ def problem_with(room: str, folder: str, is_test: bool, bracket: str, header: st
 
 def namespace_problems(path: pathlib.PurePath, room: str, text: str) -> list[str]:
     """The namespace rollcall is open to all rooms, because the public types are in it."""
-    own = room.replace("_", "::")
+    own = "lab::cli" if room == "lab_cli" else room
     problems = []
     for match in NAMESPACE.finditer(text):
         is_own = room == "base" or f"{match[1]}::".startswith(f"{own}::")

@@ -66,7 +66,7 @@ class ClientStream {
   struct Reader {
     registry::MemberName name;
     OnNews on_news;
-    std::optional<election::PositionFilter> filter = {};
+    std::optional<lease_server::PositionFilter> filter = {};
   };
 
   [[nodiscard]] WholeCluster& world() const { return link_.world; }

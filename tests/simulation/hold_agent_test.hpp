@@ -6,7 +6,7 @@
 #include <memory>
 #include <utility>
 
-#include "client/election/hold_call.hpp"
+#include "embedded/lease_server/hold_call.hpp"
 #include "lease_agent_test.hpp"
 #include "log_script_test.hpp"
 
@@ -16,12 +16,12 @@ namespace rollcall::sim::agreement {
 class SimulatedHold : public std::enable_shared_from_this<SimulatedHold> {
  public:
   /// Runs inside an input of the member, and not at all if its process ends first.
-  using Done = std::function<void(election::HoldAnswer, election::ToldPosition)>;
+  using Done = std::function<void(election::HoldAnswer, lease_server::ToldPosition)>;
 
   SimulatedHold(LogScript& script, std::size_t agent, election::HoldRequest request, Done done)
       : script_(script),
         run_(script.world.run(agent)),
-        call_(election::HoldCall::of(std::move(request)).value()),
+        call_(lease_server::HoldCall::of(std::move(request)).value()),
         done_(std::move(done)) {}
 
   void serve(Duration timeout) {
@@ -38,7 +38,7 @@ class SimulatedHold : public std::enable_shared_from_this<SimulatedHold> {
     return readable_copy(*script_.world.log(run_.member));
   }
 
-  void take(election::HoldCall::Step step) {
+  void take(lease_server::HoldCall::Step step) {
     auto* const next = std::get_if<election::Call>(&step);
     if (next == nullptr) {
       return done_(std::get<election::HoldAnswer>(std::move(step)), {call_.name(), copy()});
@@ -58,7 +58,7 @@ class SimulatedHold : public std::enable_shared_from_this<SimulatedHold> {
 
   LogScript& script_;
   Run run_;
-  election::HoldCall call_;
+  lease_server::HoldCall call_;
   Done done_;
   Instant until_{};
 };

@@ -202,7 +202,7 @@ class HoldSwarm {
     for (const ThinClient::Hold& hold : one.thin.client.holds()) {
       if (!hold->is_confirmed_ended()) continue;
       const election::HoldRequest& last = hold->request();
-      const auto ticket = election::parse_ticket(last.ticket, last.group, last.member.id);
+      const auto ticket = lease_server::parse_ticket(last.ticket, last.group, last.member.id);
       const registry::MemberName name{last.group, last.member.id, ticket ? ticket->incarnation : 0};
       expect(!ticket || script_.checkers.reference().find_member(name) == nullptr,
              "an end is confirmed too early");

@@ -2,16 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <algorithm>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
-#include "base/leading.hpp"
-#include "client/election/agent_side.hpp"
-#include "client/election/calls.hpp"
-#include "client/election/position.hpp"
+#include "embedded/lease_server/position_news.hpp"
+#include "embedded/lease_server/served_call.hpp"
 #include "lab/sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
@@ -22,8 +20,8 @@ inline const registry::Registry* readable_copy(const LogProcess& log) {
   return log.front().is_open() ? &log.registry() : nullptr;
 }
 
-/// A simulated member serves one request of an election, as an agent does.
-class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
+/// One call at a simulated member. The lease server that ships decides, and this is its host.
+class LeaseCall final : public std::enable_shared_from_this<LeaseCall>, private lease_server::Host {
  public:
   /// Runs inside an input of the member, and not at all if its process ends first.
   using Done = std::function<void(election::Answer)>;
@@ -42,97 +40,59 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
 
   void serve() {
     if (!is_connected()) return;
-    switch (call_.request.action) {
-      case election::Action::read:
-        return log().read(timeout_, then(&LeaseCall::on_read));
-      case election::Action::join:
-        return log().join_as("billing", join(), timeout_, then(&LeaseCall::on_joined));
-      case election::Action::renew:
-        return log().heartbeat(holder(), timeout_, then(&LeaseCall::on_renewed));
-      case election::Action::release:
-        return log().submit(removal(), timeout_, then(&LeaseCall::on_changed));
-      case election::Action::hand_over:
-        return log().submit(release(), timeout_, then(&LeaseCall::on_shards_changed));
-      case election::Action::drain:
-        return log().submit(registry::SetWorker{holder(), registry::WorkerState::draining},
-                            timeout_, then(&LeaseCall::on_shards_changed));
-      case election::Action::set_meta:
-        return log().submit(registry::SetMeta{holder(), join().member.meta}, timeout_,
-                            then(&LeaseCall::on_changed));
-    }
+    auto served =
+        lease_server::ServedCall::of(call_, {.token_name = "billing"}, world_.name(run_.member));
+    if (!served) return done_(std::unexpected(served.error()));
+    std::move(*served).serve(*this, timeout_, [self = shared_from_this()](election::Answer answer) {
+      self->done_(std::move(answer));
+    });
   }
 
  private:
-  template <class Value>
-  LogProcess::Answer<Value> then(void (LeaseCall::*next)(const Value&)) {
-    return [self = shared_from_this(), next](const auto& result) {
-      if (result) return std::invoke(next, *self, *result);
-      const bool is_unknown = result.error() == consensus::RequestFailure::timeout;
-      self->fail(is_unknown ? ErrorCode::timeout : ErrorCode::no_quorum);
-    };
+  void submit(registry::Action action, Duration timeout, Reply<registry::Result> done) override {
+    log().submit(std::move(action), timeout, std::move(done));
+  }
+  void read(Duration timeout, Reply<void> done) override {
+    log().read(timeout, [done](const auto& copy) { done(copy.transform([](auto) {})); });
+  }
+  void heartbeat(registry::MemberName holder, Duration timeout,
+                 Reply<registry::Heartbeat> done) override {
+    const auto send = [=](LogProcess& here) { here.heartbeat(holder, timeout, done); };
+    std::exchange(has_renewed_, true) ? after_this_input(send) : send(log());
+  }
+  /// LogProcess::heartbeat() attends to the topic itself.
+  void catch_up(consensus::Topic, std::function<void()> done) override { done(); }
+  void end_lease(const registry::Dismiss& dismiss) override {
+    after_this_input([dismiss](LogProcess& here) { here.end_lease(dismiss); });
+  }
+  void report_lapse(const registry::MemberName& holder) override {
+    after_this_input([holder](LogProcess& here) { here.report_lapse(holder); });
   }
 
-  void on_read(const registry::Registry* const& current) {
-    election::Position position = election::position_in(*current, name(0));
-    position.creator = election::creator_in(*current, name(0), call_.claim);
-    done_(position);
+  // Simulated clients have no processes.
+  bool watch_process(const registry::MemberName&, const member::ProcessName&) override {
+    return false;
   }
-  void on_joined(const registry::Result& result) {
-    if (result.status == registry::Status::id_in_use) return fail(ErrorCode::name_in_use);
-    if (result.status == registry::Status::other_kind) return fail(ErrorCode::not_allowed);
-    succeed(name(result.status == registry::Status::done ? result.number : 0));
+  bool watch_sender(const registry::MemberName&, const lease_server::WitnessedRequest&) override {
+    return false;
   }
-  void on_renewed(const registry::Heartbeat& outcome) {
-    if (outcome == registry::Heartbeat::renewed && call_.request.has_lapsed) {
-      world_.after({}, [self = shared_from_this()] {
-        if (self->is_connected()) self->log().report_lapse(self->holder());
-      });
-    }
-    if (outcome == registry::Heartbeat::renewed) return succeed(holder());
-    const registry::Member* const member = log().registry().find_member(holder());
-    const bool is_drained = member && member->state.is_drained;
-    done_(std::unexpected(Error{
-        ErrorCode::unknown_member, {}, std::string(is_drained ? election::drained_field : "")}));
-  }
-  void on_changed(const registry::Result& result) {
-    result.status == registry::Status::done ? succeed(holder()) : fail(ErrorCode::unknown_member);
-  }
-  void on_shards_changed(const registry::Result&) { succeed(holder()); }
-  void succeed(const registry::MemberName& member) {
-    done_(election::position_after(call_.request.action, readable_copy(log()), member));
-  }
-  void fail(ErrorCode code) {
-    if (call_.request.action == election::Action::release && election::is_release_repeated(code)) {
-      world_.after({}, [self = shared_from_this()] {
-        if (self->is_connected()) self->log().end_lease(self->removal());
-      });
-    }
-    done_(std::unexpected(Error{code}));
-  }
+  void watch_restart(const registry::MemberName&, bool) override {}
 
-  [[nodiscard]] registry::Join join() const {
-    const GroupMemberSpec& given = call_.member;
-    registry::MemberSpec member{.id = given.id, .address = given.address, .ttl = given.ttl};
-    for (const auto& [key, value] : given.meta) member.meta.push_back({key, value});
-    registry::Terms terms{.limit = given.limit};
-    if (given.shards > 0)
-      terms = {given.limit, given.shards, given.hand_over_time, given.balance_after};
-    member.claim = call_.claim;
-    if (given.ends_with_member) member.ends_with = world_.name(run_.member);
-    return {.group = call_.group, .member = member, .terms = terms};
+  [[nodiscard]] Instant now() const override { return world_.now(); }
+  [[nodiscard]] const registry::Registry& registry() const override { return log().registry(); }
+  [[nodiscard]] const registry::Registry* readable_registry() const override {
+    return readable_copy(log());
   }
-  [[nodiscard]] registry::ReleaseShards release() const {
-    registry::ReleaseShards command{call_.group, call_.member.id, {}};
-    for (const HeldShard& one : call_.request.shards)
-      command.grants.push_back({one.shard, one.token});
-    return command;
-  }
-  [[nodiscard]] registry::MemberName name(std::uint64_t incarnation) const {
-    return {call_.group, call_.member.id, incarnation};
-  }
-  [[nodiscard]] registry::MemberName holder() const { return name(call_.request.incarnation); }
-  [[nodiscard]] registry::Dismiss removal() const {
-    return election::release_of(holder(), call_.request);
+  [[nodiscard]] std::string own_address() const override { return {}; }
+  [[nodiscard]] consensus::Reason trouble() const override { return log().published().trouble; }
+  [[nodiscard]] std::optional<Error> stale_error() const override { return std::nullopt; }
+  [[nodiscard]] bool is_stopped() const override { return false; }
+
+  /// A process takes no input while it answers one.
+  void after_this_input(std::function<void(LogProcess&)> input) {
+    world_.after({}, [self = shared_from_this(), input = std::move(input)] {
+      if (self->is_connected()) input(self->log());
+    });
   }
   [[nodiscard]] LogProcess& log() const { return *world_.log(run_.member); }
 
@@ -141,6 +101,7 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
   election::Call call_;
   Duration timeout_;
   Done done_;
+  bool has_renewed_ = false;
 };
 
 }  // namespace rollcall::sim::agreement

@@ -65,7 +65,7 @@ class ThinClient {
   };
   struct Armed {
     Run run;
-    election::ToldPosition told;
+    lease_server::ToldPosition told;
   };
 
   static Duration timeout_for(Duration ttl, int agents) {
@@ -115,7 +115,7 @@ class ThinClient {
   std::shared_ptr<SimulatedHold> call_of(const std::shared_ptr<Exchange>& exchange, std::size_t i,
                                          Duration answer_delay) {
     const auto gather = [&cluster = world(), armed = armed_, exchange, i, answer_delay](
-                            election::HoldAnswer answer, election::ToldPosition told) {
+                            election::HoldAnswer answer, lease_server::ToldPosition told) {
       if (answer && std::holds_alternative<election::Holding>(*answer)) {
         armed->insert_or_assign(exchange->holds[i]->request().member.id,
                                 Armed{exchange->run, std::move(told)});

@@ -19,15 +19,6 @@ enum class Mutant : std::uint8_t {
   leaves_when_drained,  // a drained holder releases its entry while its work is still stopping
 };
 
-enum class HoldMutant : std::uint8_t {
-  none,
-  ignores_refusal,      // a hold keeps its grants for as long as the agent's copy has its entry
-  shows_old_view,       // an agent that is behind the ticket answers from its copy
-  picks_token_again,    // each answer has the present view as the leader's token
-  always_joins,         // a call without a ticket writes, even if an earlier one has joined
-  confirms_failed_end,  // an end is confirmed although the entry may still be there
-};
-
 enum class ChoiceMutant : std::uint8_t {
   none,
   tries_in_turn,  // the client waits for each silent agent, one after another

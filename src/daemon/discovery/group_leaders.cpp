@@ -10,17 +10,17 @@
 #include "base/letters.hpp"
 #include "base/text.hpp"
 #include "embedded/runtime/embedding/cut_off.hpp"
-#include "embedded/runtime/embedding/group_reader.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 
 namespace rollcall::discovery {
 namespace {
 
 /// Makes a local read, and waits for it.
 template <class Value, class Read>
-std::expected<Value, Error> read_now(Groups& groups, Read read) {
+std::expected<Value, Error> read_now(Read read) {
   const auto answer = std::make_shared<std::promise<std::expected<Value, Error>>>();
   auto result = answer->get_future();
-  read(runtime::GroupReader(groups, Consistency::local, Groups::Timeout::zero()),
+  read(runtime::MemberGroups::Reading{.timeout = Groups::Timeout::zero()},
        [answer](std::expected<Value, Error> value) { answer->set_value(std::move(value)); });
   return result.get();
 }
@@ -100,7 +100,7 @@ std::expected<GroupLeaders::Names, ErrorCode> GroupLeaders::spellings(const std:
     is_listing_ = true;
   }
   const auto groups = read_now<std::vector<runtime::GroupSummary>>(
-      groups_, [](const auto& reader, const auto& done) { reader.summaries(done); });
+      [this](auto reading, const auto& done) { groups_.summaries(reading, done); });
   names.clear();
   if (groups) {
     for (const auto& one : *groups) add_if_capitalised(names, one.name);
@@ -122,7 +122,7 @@ std::expected<std::string, ErrorCode> GroupLeaders::address_of(const std::string
     changes = changes_;
   }
   const auto found = read_now<runtime::GroupSummary>(
-      groups_, [&group](const auto& reader, const auto& done) { reader.summary(group, done); });
+      [&](auto reading, const auto& done) { groups_.summary(group, reading, done); });
   if (!found) return std::unexpected(found.error().code);
   std::string address = found->leader_address;
   const std::scoped_lock lock(mutex_);

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "rollcall/groups.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 
 namespace rollcall::discovery {
 
@@ -26,7 +26,7 @@ class GroupLeaders {
   /// A name with more spellings than this is not answered.
   static constexpr std::size_t spellings_max = 16;
 
-  explicit GroupLeaders(Groups& groups) : groups_(groups) {}
+  explicit GroupLeaders(runtime::MemberGroups& groups) : groups_(groups) {}
 
   /// The address that the leader gave; empty if the group has no leader, or it gave none.
   ///
@@ -45,7 +45,7 @@ class GroupLeaders {
   /// The names in any case that groups have or had, and always the one in lower case.
   std::expected<Names, ErrorCode> spellings(const std::string& group);
 
-  Groups& groups_;
+  runtime::MemberGroups& groups_;
   std::once_flag subscribed_;
   std::mutex listing_mutex_;
   std::mutex mutex_;

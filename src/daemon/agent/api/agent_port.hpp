@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "rollcall/agent.hpp"
 
 namespace rollcall::agent {
@@ -88,7 +89,9 @@ class AgentPort {
   [[nodiscard]] virtual FaultsInForce faults() const { return agent_->faults(); }
   /// Views, leaders and groups; null if agreement is off. Stays the same for the lifetime of the
   /// port.
-  [[nodiscard]] virtual Groups* groups() const { return agent_->groups(); }
+  [[nodiscard]] virtual runtime::MemberGroups* groups() const {
+    return runtime::groups_of(*agent_);
+  }
   /// Gives back all tags as they are afterwards.
   virtual void change_tags(const TagChanges& changes, TagsCallback done);
 

@@ -69,7 +69,7 @@ http::Response listing_answer(const runtime::GroupListing& listing,
 }
 
 void get_group_list(Call& call) {
-  Groups* const groups = call.groups();
+  runtime::MemberGroups* const groups = call.groups();
   GroupQuery query = group_query_in(call);
   const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();
@@ -82,7 +82,7 @@ void get_group_list(Call& call) {
       responder.respond(listing_answer(listing, freshness));
     });
   };
-  runtime::list_groups(*groups, std::move(query), consistency, timeout, answer);
+  groups->listing(std::move(query), {consistency, timeout}, answer);
 }
 
 }  // namespace

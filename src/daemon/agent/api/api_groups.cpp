@@ -14,9 +14,8 @@
 #include "daemon/agent/api/member_audit.hpp"
 #include "daemon/agent/api/stale_answers.hpp"
 #include "daemon/agent/api/watch_hub.hpp"
-#include "embedded/runtime/embedding/group_reader.hpp"
-#include "embedded/runtime/embedding/lease_service.hpp"
-#include "embedded/runtime/network/client_target.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
+#include "protocol/member/services/client_target.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -74,7 +73,7 @@ GroupMemberSpec member_in(Call& call, const std::string& id) {
       call.read(call.object("address, ttl, meta, check, limit, shards"), GroupMemberSpec{.id = id});
   call.expect_no_command(spec.check);
   const bool is_checked = spec.check.type != CheckType::none;
-  if (is_checked && !runtime::names_host(spec.check.target) && spec.address.empty()) {
+  if (is_checked && !member::names_host(spec.check.target) && spec.address.empty()) {
     call.refuse(invalid_value(
         "there is nothing to check: give a target, or an address for the member", "check.target"));
   }
@@ -106,7 +105,7 @@ http::Response member_failure(const Error& error, const Asked& asked,
                                .field = "id"});
 }
 
-void put_member(Groups& groups, Call& call) {
+void put_member(runtime::MemberGroups& groups, Call& call) {
   Asked asked = asked_in(call);
   expect_clients(call, asked);
   const GroupMemberSpec spec = member_in(call, asked.id);
@@ -129,13 +128,12 @@ void put_member(Groups& groups, Call& call) {
     responder.respond(done ? outcome_answer(*done, std::move(asked), done->leads)
                            : failure_response(done.error()));
   };
-  runtime::join_as(groups, {call.path.front(), spec, call.token->stored_name(), timeout},
-                   std::move(answer));
+  groups.join_as(call.token->stored_name(), call.path.front(), spec, timeout, std::move(answer));
 }
 
 /// ?cause=left|removed: by its own word, or by an operator's, who may add ?now=true. With an
 /// incarnation, left|expired: see ReleaseCause.
-void delete_member(Groups& groups, Call& call) {
+void delete_member(runtime::MemberGroups& groups, Call& call) {
   const Asked asked = asked_in(call);
   const LeaseHolder holder = holder_in(call, asked);
   const bool is_removal = holder.incarnation == 0 && call.chooses("cause", "left", "removed");
@@ -177,7 +175,7 @@ void delete_member(Groups& groups, Call& call) {
                  std::move(answer));
 }
 
-void post_heartbeat(Groups& groups, Call& call) {
+void post_heartbeat(runtime::MemberGroups& groups, Call& call) {
   const Asked asked = asked_in(call);
   expect_clients(call, asked);
   call.expect_no_body();
@@ -215,7 +213,7 @@ http::Response group_answer(const runtime::SharedGroup& shared, Consistency cons
   return response;
 }
 
-void get_group(Groups& groups, Call& call) {
+void get_group(runtime::MemberGroups& groups, Call& call) {
   const std::string name = call.group_name();
   const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();
@@ -230,7 +228,7 @@ void get_group(Groups& groups, Call& call) {
     if ((*found)->group().members.size() <= small_group_members_max) return show();
     run_later(show);
   };
-  runtime::GroupReader(groups, consistency, timeout).first(name, limit, answer);
+  groups.share(name, limit, {consistency, timeout}, answer);
 }
 
 void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
@@ -254,7 +252,7 @@ http::Response views_answer(const std::vector<View>& views, const api::Freshness
   return json_answer(list);
 }
 
-void get_views(const std::shared_ptr<WatchHub>& hub, Groups& groups, Call& call) {
+void get_views(const std::shared_ptr<WatchHub>& hub, runtime::MemberGroups& groups, Call& call) {
   const auto since = call.since();
   const bool follows = call.flag("follow") ||
                        call.request.header("Accept").value_or("").contains("text/event-stream");
@@ -271,29 +269,28 @@ void get_views(const std::shared_ptr<WatchHub>& hub, Groups& groups, Call& call)
   groups.views(since.value_or(0), answer);
 }
 
-void get_current_view(Groups& groups, Call& call) {
-  runtime::GroupReader(groups, Consistency::local, Groups::default_timeout)
-      .whole(cluster_group, [responder = call.responder](const auto& group) {
-        if (!group) {
-          const bool is_none = group.error().code == ErrorCode::unknown_member;
-          return responder.respond(failure_response(
-              is_none ? Error{ErrorCode::no_quorum, "the cluster has not agreed on a view yet", {}}
-                      : group.error()));
-        }
-        http::Response response = json_answer((*group)->group().view);
-        // The same view is the same body everywhere; how fresh it is, is each agent's own.
-        if (const auto age = (*group)->group().stale_for) {
-          std::string stale;
-          api::append_milliseconds(stale, *age);
-          response.headers.emplace_back("X-Rollcall-Stale-Ms", std::move(stale));
-        }
-        responder.respond(std::move(response));
-      });
+void get_current_view(runtime::MemberGroups& groups, Call& call) {
+  groups.share(cluster_group, SIZE_MAX, {}, [responder = call.responder](const auto& group) {
+    if (!group) {
+      const bool is_none = group.error().code == ErrorCode::unknown_member;
+      return responder.respond(failure_response(
+          is_none ? Error{ErrorCode::no_quorum, "the cluster has not agreed on a view yet", {}}
+                  : group.error()));
+    }
+    http::Response response = json_answer((*group)->group().view);
+    // The same view is the same body everywhere; how fresh it is, is each agent's own.
+    if (const auto age = (*group)->group().stale_for) {
+      std::string stale;
+      api::append_milliseconds(stale, *age);
+      response.headers.emplace_back("X-Rollcall-Stale-Ms", std::move(stale));
+    }
+    responder.respond(std::move(response));
+  });
 }
 
 /// On the side of a partition that cannot decide, the leader of the last view may have been
 /// followed by another elsewhere: it is none.
-http::Response leader_response(const Groups& groups) {
+http::Response leader_response(const runtime::MemberGroups& groups) {
   const auto leader = groups.leader();
   if (!leader) return failure_response(leader.error());
   if (const std::string trouble = groups.status().trouble; !trouble.empty()) {
@@ -306,9 +303,9 @@ http::Response leader_response(const Groups& groups) {
 }
 
 /// Refuses the call if agreement is off.
-Routes::Handler with_groups(std::function<void(Groups&, Call&)> handler) {
+Routes::Handler with_groups(std::function<void(runtime::MemberGroups&, Call&)> handler) {
   return [handler = std::move(handler)](Call& call) {
-    if (Groups* const groups = call.groups()) handler(*groups, call);
+    if (runtime::MemberGroups* const groups = call.groups()) handler(*groups, call);
   };
 }
 
@@ -327,13 +324,13 @@ void add_refusals(Routes& routes) {
 }  // namespace
 
 void add_group_routes(Routes& routes) {
-  Groups* const agreed = routes.context().agent.groups();
+  runtime::MemberGroups* const agreed = routes.context().agent.groups();
   const auto hub =
       agreed == nullptr ? nullptr : std::make_shared<WatchHub>(*agreed, routes.stale_streams());
   routes.add(api::list_views, with_groups(std::bind_front(get_views, hub)),
              {.heeded = {"since", "follow"}});
   routes.add(api::get_current_view, with_groups(get_current_view));
-  routes.add(api::get_leader, with_groups([](Groups& groups, Call& call) {
+  routes.add(api::get_leader, with_groups([](runtime::MemberGroups& groups, Call& call) {
                call.respond(leader_response(groups));
              }));
   if (!hub) return add_refusals(routes);

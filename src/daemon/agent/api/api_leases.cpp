@@ -10,13 +10,12 @@
 #include <boost/describe/enum_to_string.hpp>
 
 #include "base/text.hpp"
-#include "client/election/ticket.hpp"
 #include "daemon/agent/api/call.hpp"
 #include "daemon/agent/api/hold_calls.hpp"
 #include "daemon/agent/api/member_audit.hpp"
 #include "daemon/agent/api/open_lease_calls.hpp"
 #include "daemon/agent/api/witness_offers.hpp"
-#include "embedded/runtime/embedding/hold_service.hpp"
+#include "embedded/lease_server/ticket.hpp"
 #include "embedded/runtime/embedding/lease_service.hpp"
 
 /// How programs hold leases: many calls in one request.
@@ -36,7 +35,7 @@ http::Problem abandoned_join() {
 
 /// A hold names its entry by its ticket.
 void take_incarnation_from_ticket(Call& call, api::LeaseCall& given, const std::string& field) {
-  const auto ticket = election::parse_ticket(given.ticket, given.group, given.id);
+  const auto ticket = lease_server::parse_ticket(given.ticket, given.group, given.id);
   if (ticket && given.incarnation == 0) {
     given.incarnation = ticket->incarnation;
   } else {
@@ -110,13 +109,14 @@ api::LeaseAnswer shown_answer(const election::Answer& answer) {
                 : failed_lease_call(failure_problem(answer.error()));
 }
 
-runtime::LeaseCaller caller_of(const Call& call, runtime::WitnessedRequest request) {
-  runtime::LeaseCaller caller{.request = std::move(request),
+lease_server::Caller caller_of(const Call& call, lease_server::WitnessedRequest request) {
+  lease_server::Caller caller{.request = std::move(request),
                               .token_name = call.token->stored_name()};
   MemberAudit audit(call);
   if (!audit.is_active()) return caller;
   caller.on_given_up = [audit = std::move(audit)](election::Action action,
-                                                  const LeaseHolder& holder, const auto& outcome) {
+                                                  const registry::MemberName& holder,
+                                                  const auto& outcome) {
     audit.on_outcome(outcome, [&] {
       return LogFields{{"action", boost::describe::enum_to_string(action, "")},
                        {"group", holder.group},
@@ -236,7 +236,7 @@ std::optional<http::Problem> add_plain_call(LeaseWork& work, OpenLeaseCalls::Cla
   return std::nullopt;
 }
 
-void serve_holds(Groups& groups, LeaseWork& work, const runtime::HoldCaller& caller,
+void serve_holds(runtime::MemberGroups& groups, LeaseWork& work, const runtime::HoldCaller& caller,
                  const std::shared_ptr<LeaseReplies>& replies) {
   if (work.holds.empty()) return;
   const auto shared = std::make_shared<const runtime::HoldCaller>(caller);
@@ -250,8 +250,8 @@ void serve_holds(Groups& groups, LeaseWork& work, const runtime::HoldCaller& cal
   }
 }
 
-void serve_plain_calls(Groups& groups, const std::shared_ptr<const LeaseWork>& work,
-                       const runtime::LeaseCaller& caller,
+void serve_plain_calls(runtime::MemberGroups& groups, const std::shared_ptr<const LeaseWork>& work,
+                       const lease_server::Caller& caller,
                        const std::shared_ptr<LeaseReplies>& replies) {
   runtime::serve_leases(groups, work->batch, caller, [replies, work](const auto& answers) {
     for (std::size_t i = 0; i < answers.size(); ++i) {
@@ -264,7 +264,7 @@ void serve_plain_calls(Groups& groups, const std::shared_ptr<const LeaseWork>& w
 }
 
 void post_leases(const LeaseRoute& route, Call& call) {
-  Groups* const groups = call.groups();
+  runtime::MemberGroups* const groups = call.groups();
   auto given = call.read<api::LeaseCalls>(call.object("calls, witness, bell"));
   if (given.calls.size() > api::LeaseCalls::calls_max) {
     call.refuse_value("calls", std::to_string(given.calls.size()) + " calls",

@@ -9,8 +9,8 @@
 #include "daemon/agent/api/member_audit.hpp"
 #include "daemon/agent/api/shard_map_hub.hpp"
 #include "daemon/agent/api/stale_answers.hpp"
-#include "embedded/runtime/embedding/drain_service.hpp"
-#include "embedded/runtime/embedding/group_reader.hpp"
+#include "embedded/lease_server/operations.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "embedded/runtime/embedding/shard_service.hpp"
 
 /// Groups with shards: their maps, releases and drains. Workers join and renew as any member does.
@@ -27,7 +27,7 @@ auto answer_with_change(const Call& call, const std::string& id) {
 }
 
 void list_shard_groups(Call& call) {
-  Groups* const groups = call.groups();
+  runtime::MemberGroups* const groups = call.groups();
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
   const auto show = [groups, token = call.token](const auto& summaries) {
@@ -46,7 +46,7 @@ void list_shard_groups(Call& call) {
 }
 
 void get_shard_map(Call& call) {
-  Groups* const groups = call.groups();
+  runtime::MemberGroups* const groups = call.groups();
   const std::string& name = call.group_name();
   const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();
@@ -61,7 +61,7 @@ void get_shard_map(Call& call) {
 /// The linearizable read keeps a router that reconnects from getting an older map than it had.
 void watch_shard_map(const std::shared_ptr<StaleStreams>& stale,
                      const std::shared_ptr<ShardMapHub>& hub, Call& call) {
-  Groups* const groups = call.groups();
+  runtime::MemberGroups* const groups = call.groups();
   const std::string& name = call.group_name();
   if (call.is_refused) return;
   const auto begin = [stale, open = hub->prepare(*groups, name),
@@ -71,12 +71,11 @@ void watch_shard_map(const std::shared_ptr<StaleStreams>& stale,
     }
     to.stream(stale->guard(open()));
   };
-  runtime::GroupReader(*groups, Consistency::linearizable, Groups::default_timeout)
-      .summary(name, begin);
+  groups->summary(name, {Consistency::linearizable}, begin);
 }
 
 void post_shard_release(Call& call) {
-  Groups* const groups = call.groups();
+  runtime::MemberGroups* const groups = call.groups();
   const std::string& name = call.group_name();
   const auto release = call.read<api::ShardRelease>(call.object("id, shards"));
   const Groups::Timeout timeout = call.timeout();
@@ -86,22 +85,32 @@ void post_shard_release(Call& call) {
     audit.on_outcome(done, [&id] { return LogFields{{"id", id}}; });
     respond(done);
   };
-  ShardService(*groups, timeout).release(name, release.id, release.shards, answer);
+  groups->perform(lease_server::prepare_hand_over(name, release.id, release.shards), timeout,
+                  answer);
 }
 
-void change_drain(ShardMap::WorkerState state, Call& call) {
-  Groups* const groups = call.groups();
-  const LeaseHolder worker{.group = call.group_name(), .id = call.member_id()};
+void post_drain(Call& call) {
+  runtime::MemberGroups* const groups = call.groups();
+  const std::string& group = call.group_name();
+  const std::string& id = call.member_id();
   const Groups::Timeout timeout = call.timeout();
   const auto successor = call.request.parameter("to");
   if (successor && !is_valid_name(*successor)) call.refuse_value("to", *successor, name_rule);
   call.expect_no_body();
   if (call.is_refused) return;
-  const auto answer = answer_with_change(call, worker.id);
-  if (state == ShardMap::WorkerState::active) {
-    return runtime::resume_member(*groups, worker, timeout, answer);
-  }
-  runtime::drain_member(*groups, worker, std::string(successor.value_or("")), timeout, answer);
+  groups->perform(lease_server::prepare_drain(group, id, std::string(successor.value_or(""))),
+                  timeout, answer_with_change(call, id));
+}
+
+void delete_worker_drain(Call& call) {
+  runtime::MemberGroups* const groups = call.groups();
+  const std::string& group = call.group_name();
+  const std::string& id = call.member_id();
+  const Groups::Timeout timeout = call.timeout();
+  call.expect_no_body();
+  if (call.is_refused) return;
+  groups->perform(lease_server::prepare_worker_state({group, id}, registry::WorkerState::active),
+                  timeout, answer_with_change(call, id));
 }
 
 }  // namespace

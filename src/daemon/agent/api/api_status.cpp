@@ -32,11 +32,11 @@ api::Counters counters_of(const Status& status) {
 #undef ROLLCALL_SHOW_COUNTER
 }
 
-api::Agreement agreement_of(const Groups* groups, const NameScope& scope) {
+api::Agreement agreement_of(const runtime::MemberGroups* groups, const NameScope& scope) {
   if (groups == nullptr) return {};
   const AgreementStatus now = groups->status();
   api::Agreement shown{.engine = now.engine, .state = now};
-  const member::LostLeases lost = runtime::lost_leases(*groups);
+  const member::LostLeases lost = groups->lost_leases();
   for (const auto& [reason, count] : lost.counts()) shown.leases_lost.emplace_back(reason, count);
   for (const auto& [time, loss] : lost.recent()) {
     if (!scope.may_read(NameKind::group, loss.group)) continue;
@@ -114,7 +114,7 @@ std::string reason_not_ready(const ApiContext& context, std::string_view purpose
   const Status status = context.agent.status();
   const auto config = context.config();
   const AgreementOptions& agreement = config->settings.agreement;
-  const Groups* const groups = context.agent.groups();
+  const runtime::MemberGroups* const groups = context.agent.groups();
   // As after `recover` or `restore`: there is nobody else whom it could join.
   const bool is_only_voter = status.phase == Phase::alone && groups != nullptr &&
                              groups->status().voters == std::vector{status.name};
@@ -161,7 +161,7 @@ http::Response metrics_answer(const MetricsSample& sample) {
 /// What Prometheus reads.
 void get_metrics(Call& call) {
   const ApiContext& context = call.context;
-  Groups* const groups = context.agent.groups();
+  runtime::MemberGroups* const groups = context.agent.groups();
   const auto sample = std::make_shared<MetricsSample>(
       MetricsSample{.status = context.agent.status(),
                     .members = context.agent.members(),
@@ -179,18 +179,18 @@ void get_metrics(Call& call) {
   }
   if (groups == nullptr) return call.respond(metrics_answer(*sample));
   sample->agreement = groups->status();
-  sample->lost_leases = runtime::lost_leases(*groups);
+  sample->lost_leases = groups->lost_leases();
   // A scrape does not wait for this member to catch up.
-  runtime::GroupReader(*groups, Consistency::local, Groups::Timeout::zero())
-      .totals([sample, groups, responder = call.responder](const auto& totals) {
-        if (!totals) return responder.respond(metrics_answer(*sample));
-        sample->groups = *totals;
-        runtime::ShardService(*groups, Groups::Timeout::zero())
-            .summaries([sample, responder](auto shards) {
-              if (shards) sample->shards = *std::move(shards);
-              responder.respond(metrics_answer(*sample));
-            });
-      });
+  groups->totals({.timeout = Groups::Timeout::zero()},
+                 [sample, groups, responder = call.responder](const auto& totals) {
+                   if (!totals) return responder.respond(metrics_answer(*sample));
+                   sample->groups = *totals;
+                   runtime::ShardService(*groups, Groups::Timeout::zero())
+                       .summaries([sample, responder](auto shards) {
+                         if (shards) sample->shards = *std::move(shards);
+                         responder.respond(metrics_answer(*sample));
+                       });
+                 });
 }
 
 }  // namespace

@@ -41,8 +41,8 @@ void post_witness_pipe(const WitnessRoutes& shared, Call& call) {
 }
 
 /// The peer may be only a relay, and a garbage collector may close a pipe. So it takes both.
-void watch_peer(const std::shared_ptr<WitnessPipes>& pipes, Call& call, Groups& groups,
-                const runtime::WitnessedRequest& request) {
+void watch_peer(const std::shared_ptr<WitnessPipes>& pipes, Call& call,
+                runtime::MemberGroups& groups, const lease_server::WitnessedRequest& request) {
   const auto descriptors = std::make_shared<std::vector<io::UniqueFd>>(2);
   descriptors->back() = io::open_peer(call.request.unix_socket);
   call.context.run_later([pipes, &groups, request, descriptors,
@@ -66,7 +66,7 @@ void put_witness(const WitnessRoutes& shared, Call& call) {
     auto refusal = sign_in->objection(call.request, http::Right::write, TokenGate::Clock::now());
     if (refusal) return call.respond(*std::move(refusal));
   }
-  Groups* const groups = call.groups();
+  runtime::MemberGroups* const groups = call.groups();
   if (!call.request.descriptors && call.request.listener != http::Listener::socket_file) {
     call.refuse(invalid_value("send them with this request, over a Unix socket", "descriptors"));
   }

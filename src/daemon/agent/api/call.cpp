@@ -78,8 +78,8 @@ void Call::audit(AuditKind kind, LogFields details) {
   responder = context.audit->record(kind, *token, request, responder, std::move(details));
 }
 
-Groups* Call::groups() {
-  Groups* const agreed = context.agent.groups();
+runtime::MemberGroups* Call::groups() {
+  runtime::MemberGroups* const agreed = context.agent.groups();
   if (agreed == nullptr) {
     refuse(not_allowed(
         "this member does not take part in agreed views and groups (agreement: off); ask "

@@ -76,7 +76,7 @@ struct Call {
   void audit(AuditKind kind, LogFields details = {});
 
   /// Null, and refused, if agreement is off.
-  Groups* groups();
+  runtime::MemberGroups* groups();
 
   /// The first value of the path, as the name of a group.
   const std::string& group_name();

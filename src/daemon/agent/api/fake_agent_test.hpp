@@ -20,7 +20,7 @@ namespace rollcall::agent {
 /// their tests need.
 class GroupsAgent : public AgentPort {
  public:
-  explicit GroupsAgent(Groups* groups = nullptr) : groups_(groups) {}
+  explicit GroupsAgent(runtime::MemberGroups* groups = nullptr) : groups_(groups) {}
 
   [[nodiscard]] MemberList members() const override {
     auto storage = std::make_shared<MemberList::Storage>();
@@ -63,10 +63,10 @@ class GroupsAgent : public AgentPort {
   void set_faults(const FaultPlan&, Agent::DoneCallback done) override { done({}); }
   [[nodiscard]] FaultsInForce faults() const override { return {}; }
   void change_tags(const TagChanges&, TagsCallback done) override { done({}); }
-  [[nodiscard]] Groups* groups() const override { return groups_; }
+  [[nodiscard]] runtime::MemberGroups* groups() const override { return groups_; }
 
  private:
-  Groups* groups_;
+  runtime::MemberGroups* groups_;
 };
 
 /// The whole API over a fake agent. It is made anew for each request, so a test can change config_.

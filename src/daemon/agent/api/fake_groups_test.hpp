@@ -6,17 +6,20 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "rollcall/groups.hpp"
+#include <gtest/gtest.h>
+
+#include "embedded/runtime/embedding/member_groups.hpp"
 
 namespace rollcall::agent {
 
 /// Groups that are told what to say, and remember what they were asked. They answer at once, or,
 /// when told to hold, when release() is called.
-class FakeGroups final : public Groups {
+class FakeGroups final : public runtime::MemberGroups {
  public:
   void join(const std::string& group, const GroupMemberSpec& member, Timeout timeout,
             Callback<GroupOutcome> done) override {
@@ -97,6 +100,57 @@ class FakeGroups final : public Groups {
     return Subscription(std::make_shared<int>(0));
   }
   [[nodiscard]] Subscription on_leader(OnLeader) override { return {}; }
+
+  void join_as(const std::string&, const std::string& group, const GroupMemberSpec& member,
+               Timeout timeout, Callback<GroupOutcome> done) override {
+    join(group, member, timeout, std::move(done));
+  }
+  void summary(const std::string& group, Reading reading,
+               Callback<runtime::GroupSummary> done) override {
+    get(group, reading.consistency, reading.timeout, [done](const auto& found) {
+      done(found.transform([](const Group& one) {
+        return runtime::GroupSummary{one.view.group, one.view.number, one.members.size(),
+                                     one.view.leader};
+      }));
+    });
+  }
+  void share(const std::string& group, std::size_t, Reading reading,
+             Callback<runtime::SharedGroup::Ptr> done) override {
+    get(group, reading.consistency, reading.timeout, [done](const auto& found) {
+      done(found.transform(
+          [](const Group& one) { return std::make_shared<const runtime::SharedGroup>(one); }));
+    });
+  }
+  void listing(runtime::GroupQuery, Reading reading,
+               Callback<runtime::GroupListing> done) override {
+    list(reading.consistency, reading.timeout, [done](const auto& views) {
+      if (!views) return done(std::unexpected(views.error()));
+      runtime::GroupListing all{.total = views->size()};
+      for (const View& view : *views) {
+        all.rows.push_back({view.group, view.number, view.leader,
+                            static_cast<std::uint32_t>(view.members.size())});
+      }
+      done(std::move(all));
+    });
+  }
+  [[nodiscard]] rollcall::member::LostLeases lost_leases() const override { return {}; }
+  [[nodiscard]] Subscription on_position(
+      const std::string&, const std::string&,
+      std::function<void(const election::Position&)> callback) override {
+    callback({});
+    return {};
+  }
+  // What calls these is tested on real members.
+  void perform(lease_server::Prepared, Timeout, Callback<GroupOutcome>) override { FAIL(); }
+  void summaries(Reading, Callback<std::vector<runtime::GroupSummary>>) override { FAIL(); }
+  void totals(Reading, Callback<runtime::GroupTotals>) override { FAIL(); }
+  [[nodiscard]] Subscription on_notes(
+      std::function<void(const rollcall::member::GroupNote&)>) override {
+    return {};
+  }
+  [[nodiscard]] const std::shared_ptr<runtime::AgreementLoop>& shared_loop() const override {
+    throw std::logic_error("FakeGroups has no agreement loop");
+  }
   using Groups::get;
   using Groups::heartbeat;
   using Groups::join;

@@ -43,7 +43,7 @@ std::expected<AcceptedHold, Error> accept_hold(api::LeaseCall given) {
                                 .has_lapsed = given.lapsed.value_or(false),
                                 .wants_witness = given.watch};
   request.member.id = std::move(given.id);
-  auto call = election::HoldCall::of(std::move(request));
+  auto call = lease_server::HoldCall::of(std::move(request));
   if (!call) return std::unexpected(std::move(call).error());
   return AcceptedHold{*std::move(call), member::parse_process(given.process)};
 }

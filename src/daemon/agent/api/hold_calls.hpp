@@ -6,14 +6,14 @@
 #include <optional>
 
 #include "client/api/types/leases.hpp"
-#include "client/election/hold_call.hpp"
+#include "embedded/lease_server/hold_call.hpp"
 #include "protocol/member/log/witness_rules.hpp"
 
 /// Between the JSON of a hold and the code that serves it.
 namespace rollcall::agent {
 
 struct AcceptedHold {
-  election::HoldCall call;
+  lease_server::HoldCall call;
   std::optional<member::ProcessName> process;
 };
 

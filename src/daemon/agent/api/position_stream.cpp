@@ -8,9 +8,8 @@
 
 #include "client/api/stream_events.hpp"
 #include "client/api/types/leases.hpp"
-#include "client/election/position.hpp"
 #include "daemon/agent/api/sleepers.hpp"
-#include "embedded/runtime/embedding/lease_service.hpp"
+#include "embedded/lease_server/position.hpp"
 
 namespace rollcall::agent {
 
@@ -20,11 +19,11 @@ class PositionStreams::Feed {
   [[nodiscard]] Sleepers& sleepers() { return sleepers_; }
 
   /// A new watcher needs the present view and leader, which are not news to the others.
-  void read_again(Groups& groups, const std::string& group, const std::string& id) {
+  void read_again(runtime::MemberGroups& groups, const std::string& group, const std::string& id) {
     std::unique_lock lock(mutex_);
     if (std::exchange(is_reading_, true)) return;
     lock.unlock();
-    news_ = runtime::follow_position(groups, group, id, [this](const auto& news) { put(news); });
+    news_ = groups.on_position(group, id, [this](const auto& news) { put(news); });
   }
 
   /// Appends the latest position unless the watcher has it, and updates its version.
@@ -44,7 +43,8 @@ class PositionStreams::Feed {
   void put(const election::Position& news) {
     Shared position = std::make_shared<election::Position>(news);
     const std::scoped_lock lock(mutex_);
-    if (!std::exchange(is_reading_, false) || !latest_ || election::is_news(*latest_, *position)) {
+    if (!std::exchange(is_reading_, false) || !latest_ ||
+        lease_server::is_news(*latest_, *position)) {
       ++version_;
     }
     latest_ = std::move(position);
@@ -76,8 +76,8 @@ class PositionStreams::Source final : public SleepingSource {
   std::uint64_t version_ = 0;
 };
 
-PositionStreams::Open PositionStreams::prepare(Groups& groups, const std::string& group,
-                                               const std::string& id) {
+PositionStreams::Open PositionStreams::prepare(runtime::MemberGroups& groups,
+                                               const std::string& group, const std::string& id) {
   const std::string key = group + ' ' + id;
   std::shared_ptr<Feed> feed = feeds_.find(key);
   if (!feed) feeds_.set(key, feed = std::make_shared<Feed>());

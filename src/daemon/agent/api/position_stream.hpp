@@ -7,7 +7,7 @@
 #include <string>
 
 #include "embedded/runtime/agreement/weak_map.hpp"
-#include "rollcall/groups.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "system/http/event_stream.hpp"
 
 namespace rollcall::agent {
@@ -21,7 +21,7 @@ class PositionStreams {
   using Open = std::function<std::unique_ptr<http::StreamSource>()>;
 
   /// The result may be called on any thread.
-  Open prepare(Groups& groups, const std::string& group, const std::string& id);
+  Open prepare(runtime::MemberGroups& groups, const std::string& group, const std::string& id);
 
  private:
   class Feed;

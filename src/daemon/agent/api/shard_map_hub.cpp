@@ -45,7 +45,7 @@ class ShardMapHub::Outdated {
 /// The latest map of one group. Changes and copies arrive on the agreement's thread.
 class ShardMapHub::Feed : public std::enable_shared_from_this<Feed> {
  public:
-  Feed(Groups& groups, std::string group, std::shared_ptr<Outdated> outdated)
+  Feed(runtime::MemberGroups& groups, std::string group, std::shared_ptr<Outdated> outdated)
       : groups_(groups),
         group_(std::move(group)),
         outdated_(std::move(outdated)),
@@ -95,7 +95,7 @@ class ShardMapHub::Feed : public std::enable_shared_from_this<Feed> {
     latest_ = frame;
   }
 
-  Groups& groups_;
+  runtime::MemberGroups& groups_;
   std::string group_;
   std::shared_ptr<Outdated> outdated_;
   std::shared_ptr<Frame> latest_;
@@ -142,7 +142,7 @@ class ShardMapHub::Source final : public SleepingSource {
 
 ShardMapHub::ShardMapHub() : outdated_(std::make_shared<Outdated>()) {}
 
-ShardMapHub::Open ShardMapHub::prepare(Groups& groups, const std::string& group) {
+ShardMapHub::Open ShardMapHub::prepare(runtime::MemberGroups& groups, const std::string& group) {
   std::shared_ptr<Feed> feed = feeds_.find(group);
   if (!feed) feeds_.set(group, feed = std::make_shared<Feed>(groups, group, outdated_));
   return [feed] { return std::make_unique<Source>(feed); };

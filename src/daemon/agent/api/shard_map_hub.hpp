@@ -7,7 +7,7 @@
 #include <string>
 
 #include "embedded/runtime/agreement/weak_map.hpp"
-#include "rollcall/groups.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "system/http/event_stream.hpp"
 
 namespace rollcall::agent {
@@ -28,7 +28,7 @@ class ShardMapHub {
 
   /// The result may be called on any thread. Its stream begins with a map that has all changes
   /// which this agent had applied by then.
-  Open prepare(Groups& groups, const std::string& group);
+  Open prepare(runtime::MemberGroups& groups, const std::string& group);
 
  private:
   struct Frame;

@@ -10,7 +10,7 @@
 #include "base/free_memory.hpp"
 #include "base/watch_order.hpp"
 #include "daemon/agent/api/agreement_json.hpp"
-#include "embedded/runtime/embedding/group_reader.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -149,7 +149,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
       if (may_exist || self->awaits(group.error())) return self->resume(since, 0, consistency);
       self->refuse(group.error());
     };
-    runtime::GroupReader(groups_, consistency, Groups::default_timeout).summary(group_, decide);
+    groups_.summary(group_, {consistency}, decide);
   }
 
   void resume(std::uint64_t since, std::uint64_t number, Consistency consistency) {
@@ -200,7 +200,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
       }
       self->begin({.kind = kind, .group = *found, .number = (*found)->group().view.number});
     };
-    runtime::GroupReader(groups_, consistency, Groups::default_timeout).whole(group_, send);
+    groups_.share(group_, SIZE_MAX, {consistency}, send);
   }
 
   [[nodiscard]] bool awaits(const Error& error) const {
@@ -214,7 +214,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
     responder_.stream(stale_->guard(std::make_unique<WatchSource>(feed_, std::move(beginning))));
   }
 
-  Groups& groups_;
+  runtime::MemberGroups& groups_;
   std::shared_ptr<StaleStreams> stale_;
   std::string group_;
   std::shared_ptr<WatchFeed> feed_;
@@ -223,7 +223,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   Unknown unknown_;
 };
 
-WatchHub::WatchHub(Groups& groups, std::shared_ptr<StaleStreams> stale)
+WatchHub::WatchHub(runtime::MemberGroups& groups, std::shared_ptr<StaleStreams> stale)
     : groups_(groups),
       stale_(std::move(stale)) {}
 
@@ -238,11 +238,10 @@ void WatchHub::watch_position(const std::string& group, const std::string& id,
     responder.stream(stale->guard(open()));
   };
   if (!stale_->error()) return begin();
-  runtime::GroupReader(groups_, Consistency::linearizable, Groups::default_timeout)
-      .summary(group, [begin, responder, group](const auto& found) {
-        if (found || found.error().code == ErrorCode::unknown_member) return begin();
-        responder.respond(group_failure(found.error(), group));
-      });
+  groups_.summary(group, {Consistency::linearizable}, [begin, responder, group](const auto& found) {
+    if (found || found.error().code == ErrorCode::unknown_member) return begin();
+    responder.respond(group_failure(found.error(), group));
+  });
 }
 
 std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {

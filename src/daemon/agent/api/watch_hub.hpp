@@ -12,7 +12,7 @@
 #include "daemon/agent/api/stale_streams.hpp"
 #include "daemon/agent/api/watch_feed.hpp"
 #include "embedded/runtime/agreement/weak_map.hpp"
-#include "rollcall/groups.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "system/http/server.hpp"
 
 namespace rollcall::agent {
@@ -23,7 +23,7 @@ namespace rollcall::agent {
 /// Threads: watch() the server's; the news come on the agreement's own.
 class WatchHub {
  public:
-  WatchHub(Groups& groups, std::shared_ptr<StaleStreams> stale);
+  WatchHub(runtime::MemberGroups& groups, std::shared_ptr<StaleStreams> stale);
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
 
@@ -43,7 +43,7 @@ class WatchHub {
 
   std::shared_ptr<WatchFeed> feed_of(const std::string& group);
 
-  Groups& groups_;
+  runtime::MemberGroups& groups_;
   std::shared_ptr<StaleStreams> stale_;
   runtime::WeakMap<WatchFeed> feeds_;
   PositionStreams positions_;

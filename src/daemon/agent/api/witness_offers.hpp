@@ -30,21 +30,21 @@ class WitnessOffers {
   }
   bool is_open(const std::string& id) {
     const std::lock_guard lock(mutex_);
-    return std::ranges::find(open_, id, &runtime::WitnessedRequest::process) != open_.end();
+    return std::ranges::find(open_, id, &lease_server::WitnessedRequest::process) != open_.end();
   }
   /// Returns the request that got this offer. Its process is known by the offer's id from now on.
-  std::optional<runtime::WitnessedRequest> take(const std::string& id) {
+  std::optional<lease_server::WitnessedRequest> take(const std::string& id) {
     const std::lock_guard lock(mutex_);
-    const auto found = std::ranges::find(open_, id, &runtime::WitnessedRequest::process);
+    const auto found = std::ranges::find(open_, id, &lease_server::WitnessedRequest::process);
     if (found == open_.end()) return std::nullopt;
-    runtime::WitnessedRequest request = std::move(*found);
+    lease_server::WitnessedRequest request = std::move(*found);
     open_.erase(found);
     return request;
   }
 
  private:
   std::mutex mutex_;
-  std::deque<runtime::WitnessedRequest> open_;
+  std::deque<lease_server::WitnessedRequest> open_;
 };
 
 }  // namespace rollcall::agent

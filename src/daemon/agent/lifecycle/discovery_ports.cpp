@@ -63,7 +63,7 @@ void DiscoveryPorts::start_dns(const Host& host, const schema::Settings& setting
   setup.is_cut_off = [&agent](const MemberList& members) {
     return runtime::cut_off_error(members, agent.groups()).has_value();
   };
-  if (Groups* const groups = agent.groups()) {
+  if (runtime::MemberGroups* const groups = agent.groups()) {
     leaders_ = std::make_unique<discovery::GroupLeaders>(*groups);
     setup.leader = [leaders = leaders_.get()](const std::string& group) {
       return leaders->address(group);

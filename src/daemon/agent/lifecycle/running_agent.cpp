@@ -277,7 +277,7 @@ void RunningAgent::begin_to_answer() {
   answerers_.emplace(config->settings, agent_, host);
   logs_.emplace(config->settings, agent_);
   key_file_checks_ = answer_key_file_checks(config->settings, agent_);
-  if (Groups* const groups = agent_.groups()) {
+  if (runtime::MemberGroups* const groups = port_.groups()) {
     group_changes_ = log_group_changes(*groups, queued_log_);
   }
   incidents_ = monitor_.on_incident(
@@ -441,7 +441,7 @@ void RunningAgent::log_join_stages(const Status& status) {
 
 /// In a configuration that was edited later, it has no effect.
 void RunningAgent::log_voters() {
-  const Groups* const groups = agent_.groups();
+  const runtime::MemberGroups* const groups = port_.groups();
   const std::size_t wanted = groups == nullptr ? 0 : groups->status().voters_wanted;
   if (wanted == 0) return;  // there is no log yet
   are_voters_compared_ = true;
@@ -460,14 +460,14 @@ void RunningAgent::log_voters() {
 
 void RunningAgent::log_missing_log() {
   log_due_ = Clock::time_point::max();
-  if (agent_.groups() == nullptr) return;
-  const AgreementStatus status = agent_.groups()->status();
+  if (port_.groups() == nullptr) return;
+  const AgreementStatus status = port_.groups()->status();
   if (!status.log.empty() || status.trouble.empty()) return;
   log_.write(LogLevel::info, "there are no views and no leader yet: " + status.trouble);
 }
 
 void RunningAgent::look_whether_alone(const Status& status) {
-  Groups* const groups = agent_.groups();
+  runtime::MemberGroups* const groups = port_.groups();
   const std::vector alone{status.name};
   if (status.phase != Phase::alone || status.shut_out || groups == nullptr ||
       groups->status().voters != alone) {
@@ -505,7 +505,7 @@ void RunningAgent::look(Clock::time_point now) {
                         : std::clamp<Clock::duration>((now - unsettled_since_) / 2,
                                                       look_interval_joining, look_interval));
   is_resting_ = has_arrived && is_at_rest(status, agent_.members()) && !certificate_ &&
-                (are_voters_compared_ || agent_.groups() == nullptr);
+                (are_voters_compared_ || port_.groups() == nullptr);
 }
 
 void RunningAgent::tick(Clock::time_point now) {

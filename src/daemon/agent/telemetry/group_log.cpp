@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "embedded/runtime/embedding/group_reader.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -22,9 +22,10 @@ LogLine loss_line(const member::GroupNote& note) {
 
 }  // namespace
 
-Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& log) {
+Subscription log_group_changes(runtime::MemberGroups& groups,
+                               const std::shared_ptr<LogQueue>& log) {
   using Kind = member::GroupNote::Kind;
-  return runtime::on_group_notes(groups, [log](const member::GroupNote& note) {
+  return groups.on_notes([log](const member::GroupNote& note) {
     if (note.kind == Kind::loss) return log->add(loss_line(note));
     constexpr std::array messages = {"group-leader", "group-workers", "group-removal",
                                      "worker-condemned"};

@@ -5,11 +5,12 @@
 #include <memory>
 
 #include "daemon/agent/telemetry/log_queue.hpp"
-#include "rollcall/groups.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 
 namespace rollcall::agent {
 
 /// Logs the elections, hand-overs, removals and lost leases that member::GroupTrace picks.
-[[nodiscard]] Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& log);
+[[nodiscard]] Subscription log_group_changes(runtime::MemberGroups& groups,
+                                             const std::shared_ptr<LogQueue>& log);
 
 }  // namespace rollcall::agent

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "embedded/runtime/embedding/group_reader.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "embedded/runtime/embedding/shard_service.hpp"
 #include "protocol/member/log/incident.hpp"
 #include "rollcall/agent.hpp"

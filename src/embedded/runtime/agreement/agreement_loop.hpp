@@ -23,6 +23,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "base/recycling.hpp"
+#include "embedded/lease_server/host.hpp"
 #include "embedded/runtime/agreement/agreement_news.hpp"
 #include "embedded/runtime/agreement/client_checks.hpp"
 #include "embedded/runtime/agreement/groups_board.hpp"
@@ -79,8 +80,9 @@ struct AgreementSetup {
 /// Limits:  those of JobQueue.
 /// Threads: open() and start() once, before all others; what is marked so on the agreement's
 ///          thread; the rest from any.
-// NOLINTNEXTLINE(misc-multiple-inheritance): the private bases are interfaces for callbacks
+// NOLINTNEXTLINE(misc-multiple-inheritance): the other bases are interfaces
 class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
+                            public lease_server::Host,
                             private LogHost,
                             private PeerLinksHost,
                             private ClientChecksHost {
@@ -129,53 +131,60 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] GroupsBoard& board() { return board_; }
 
   // --- on the agreement's thread, in a job that found the loop open
-  using OnResult = std::function<void(std::expected<registry::Result, consensus::RequestFailure>)>;
-  using OnRead = std::function<void(std::expected<void, consensus::RequestFailure>)>;
-  using OnHeartbeat =
-      std::function<void(std::expected<registry::Heartbeat, consensus::RequestFailure>)>;
+  using OnResult = Reply<registry::Result>;
+  using OnRead = Reply<void>;
+  using OnHeartbeat = Reply<registry::Heartbeat>;
   /// Each calls back once, later; never after a failure that the end of the loop is the cause of,
   /// which is given as no_leader.
-  void submit(registry::Action action, Duration timeout, OnResult done);
+  void submit(registry::Action action, Duration timeout, OnResult done) override;
   void submit_leader(const std::string& name, Duration timeout, OnResult done);
   [[nodiscard]] std::string why_not_leader(const std::string& name) const {
     return agreement_.why_not_leader(name);
   }
-  void read(Duration timeout, OnRead done);
+  void read(Duration timeout, OnRead done) override;
   /// As in consensus::Agreement.
   void recall(const std::string& group, std::uint64_t after, Duration timeout, OnRead done);
   [[nodiscard]] std::span<const registry::History> recalled() const {
     return agreement_.recalled();
   }
-  void heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done);
+  void heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done) override;
   /// Calls back when this number of voters is committed.
   void set_voters(std::uint8_t wanted, Duration timeout, OnRead done);
   /// Creates the Raft log. Calls back with the step at which the request is over, or has run out.
   void found(Instant until, std::function<void(consensus::Founding)> done);
   [[nodiscard]] const consensus::Agreement& agreement() const { return agreement_; }
-  [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
-  /// Where other members reach this one; empty until the node loop has said so.
-  [[nodiscard]] std::string own_address() const;
+  [[nodiscard]] const registry::Registry& registry() const override {
+    return agreement_.registry();
+  }
+  [[nodiscard]] std::string own_address() const override;
   [[nodiscard]] SharedCopies& copies() { return copies_; }
   [[nodiscard]] CopyBudget& copy_budget() { return copy_budget_; }
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
-  /// Waits up to an hour for a majority. If this fails, the lease runs out.
-  void end_lease(const registry::Dismiss& dismiss);
-  /// As in consensus::Agreement.
-  void report_lapse(const registry::MemberName& holder);
+  bool watch_process(const registry::MemberName& holder,
+                     const member::ProcessName& process) override {
+    return witness_.watch(holder, process);
+  }
+  bool watch_sender(const registry::MemberName& holder,
+                    const lease_server::WitnessedRequest& request) override {
+    return witness_.tethers().watch(holder, request);
+  }
+  void watch_restart(const registry::MemberName& holder, bool ends_lease) override {
+    witness_.set_own(holder, ends_lease);
+  }
+  [[nodiscard]] Instant now() const override { return io::current_instant(); }
+  void end_lease(const registry::Dismiss& dismiss) override;
+  void report_lapse(const registry::MemberName& holder) override;
   /// As `rollcall restore` takes it.
   [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Only `Consistency::stored` may show registry() while the gate is closed.
   [[nodiscard]] const member::ReadGate& read_gate() const { return front_.gate(); }
-  /// Null while registry() must not be shown.
-  [[nodiscard]] const registry::Registry* readable_registry() const {
+  [[nodiscard]] const registry::Registry* readable_registry() const override {
     return !is_stopped_ && read_gate().is_open() ? &registry() : nullptr;
   }
   /// Empty if the copy is not known to have been up to date.
   [[nodiscard]] std::optional<Duration> stale_for() const;
-  /// Why requests fail here, if this member is stale although the log has a leader.
-  [[nodiscard]] std::optional<Error> stale_error() const;
-  /// Why nothing can be decided now, if that is so.
-  [[nodiscard]] consensus::Reason trouble() const { return status().trouble; }
+  [[nodiscard]] std::optional<Error> stale_error() const override;
+  [[nodiscard]] consensus::Reason trouble() const override { return status().trouble; }
   /// Calls back, usually at once, when this member has the writes to this topic that it put
   /// off. The loop may have stopped by then.
   template <class Call>
@@ -184,12 +193,15 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
     if (!engine_->is_catching_up(topic)) return call();
     catching_up_[topic].emplace_back(priority, std::move(call));
   }
+  void catch_up(consensus::Topic topic, std::function<void()> done) override {
+    when_caught_up(topic, Priority::urgent, std::move(done));
+  }
   /// For work in slices: one slice runs between two turns. It is called until it returns
   /// true, and only then does the next begin.
   void run_later(std::function<bool()> slice);
   /// At most once in each Timing::warning_interval.
   void warn_of_overload(const std::string& message);
-  [[nodiscard]] bool is_stopped() const { return is_stopped_; }
+  [[nodiscard]] bool is_stopped() const override { return is_stopped_; }
 
  private:
   struct Write {

@@ -33,7 +33,7 @@ class ClientChecks : private HealthChecks {
   /// `host`: an IP to connect to in place of the target's.
   void begin(const registry::LeaseName& lease, const registry::Check& check,
              const std::string& host = {}) {
-    auto target = parse_target(check);
+    auto target = member::parse_target(check);
     if (!target) return end(lease);  // a program with other rules let this client in
     target->via = parse_host_port(host, target->host_port.port);
     HealthChecks::begin(

@@ -260,34 +260,34 @@ TEST_F(ClientChecksTest, WhoWaitsIsAskedWhenThoseUnderWayAreEnded) {
 
 TEST(ClientTargetTest, ReadsWhereAndHow) {
   const auto url = [](const std::string& text) {
-    return parse_target({.kind = CheckKind::http, .target = text});
+    return member::parse_target({.kind = CheckKind::http, .target = text});
   };
 
   EXPECT_EQ(url("http://web/"),
-            (ClientTarget{
+            (member::ClientTarget{
                 .host_port = {"web", 80}, .type = CheckType::http, .host = "web", .path = "/"}));
   EXPECT_EQ(
       url("http://[::1]:81?x"),
-      (ClientTarget{
+      (member::ClientTarget{
           .host_port = {"::1", 81}, .type = CheckType::http, .host = "[::1]:81", .path = "/?x"}));
-  EXPECT_EQ(url("https://web/up"), (ClientTarget{.host_port = {"web", 443},
-                                                 .type = CheckType::http,
-                                                 .tls = schema::ClientTls::verified,
-                                                 .host = "web",
-                                                 .path = "/up"}));
+  EXPECT_EQ(url("https://web/up"), (member::ClientTarget{.host_port = {"web", 443},
+                                                         .type = CheckType::http,
+                                                         .tls = schema::ClientTls::verified,
+                                                         .host = "web",
+                                                         .path = "/up"}));
   EXPECT_EQ(url("grpcs+insecure://web:1/my.Service"),
-            (ClientTarget{.host_port = {"web", 1},
-                          .type = CheckType::grpc,
-                          .tls = schema::ClientTls::unverified,
-                          .host = "web:1",
-                          .path = "my.Service"}));
+            (member::ClientTarget{.host_port = {"web", 1},
+                                  .type = CheckType::grpc,
+                                  .tls = schema::ClientTls::unverified,
+                                  .host = "web:1",
+                                  .path = "my.Service"}));
   for (const char* wrong : {"", "web:80", "ftp://web/", "http://", "grpc://web/", "http://web:0/",
                             "http://0.0.0.0/", "http://web/a b", "http://web/\r\nX: y"}) {
     EXPECT_FALSE(url(wrong)) << wrong;
   }
-  EXPECT_TRUE(parse_target({.kind = CheckKind::tcp, .target = "web:80"}));
-  EXPECT_FALSE(parse_target({.kind = CheckKind::tcp, .target = "web"}));
-  EXPECT_FALSE(parse_target({.kind = CheckKind::none, .target = "web:80"}));
+  EXPECT_TRUE(member::parse_target({.kind = CheckKind::tcp, .target = "web:80"}));
+  EXPECT_FALSE(member::parse_target({.kind = CheckKind::tcp, .target = "web"}));
+  EXPECT_FALSE(member::parse_target({.kind = CheckKind::none, .target = "web:80"}));
 }
 
 TEST(ClientTargetTest, ReadsACheckInOneWord) {
@@ -308,10 +308,10 @@ TEST(ClientTargetTest, ReadsACheckInOneWord) {
 }
 
 TEST(ClientTargetTest, PutsAnAddressWhereTheHostIsMissing) {
-  EXPECT_EQ(with_host("", "web:80"), "web:80");
-  EXPECT_EQ(with_host("https://", "web:80"), "https://web:80");
-  EXPECT_EQ(with_host("https:///up", "web:80"), "https://web:80/up");
-  EXPECT_EQ(with_host("https://db/up", "web:80"), "https://db/up");
+  EXPECT_EQ(member::with_host("", "web:80"), "web:80");
+  EXPECT_EQ(member::with_host("https://", "web:80"), "https://web:80");
+  EXPECT_EQ(member::with_host("https:///up", "web:80"), "https://web:80/up");
+  EXPECT_EQ(member::with_host("https://db/up", "web:80"), "https://db/up");
 }
 
 }  // namespace

@@ -7,7 +7,9 @@
 #include <gtest/gtest.h>
 
 #include "base/sample_names_test.hpp"
-#include "embedded/runtime/network/client_target.hpp"
+#include "embedded/lease_server/answers.hpp"
+#include "embedded/lease_server/checked_values.hpp"
+#include "protocol/member/services/client_target.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -25,7 +27,7 @@ class GroupsConversionTest : public testing::Test {
  protected:
   registry::Applied apply(const std::string& group, const GroupMemberSpec& member) {
     registry::Command command;
-    command.action = *checked_join(group, member);
+    command.action = *lease_server::checked_join(group, member);
     const ByteVector bytes = registry::encode(command);
     auto applied = registry_.apply({.term = 1, .index = ++index_, .command = bytes});
     EXPECT_TRUE(applied);
@@ -64,12 +66,13 @@ TEST_F(GroupsConversionTest, ALoopbackCheckIsTiedToItsHostAndShownAsItWasGiven) 
         GroupCheck{.type = CheckType::tcp, .target = "[::1]:9021"},
         GroupCheck{.type = CheckType::http, .target = "https://localhost/up?as=a@b"},
         GroupCheck{.type = CheckType::grpc, .target = "grpc://127.1.2.3:9021/api"}}) {
-    registry::MemberSpec spec = checked_join("a", {.id = "c1", .check = given})->member;
+    registry::MemberSpec spec =
+        lease_server::checked_join("a", {.id = "c1", .check = given})->member;
 
-    ASSERT_TRUE(tie_to_host(spec.check, "db1", "10.0.0.1:7420"));
+    ASSERT_TRUE(lease_server::tie_to_host(spec.check, "db1", "10.0.0.1:7420"));
 
     EXPECT_EQ(spec.check.target, "local://db1@10.0.0.1/" + given.target);
-    EXPECT_FALSE(parse_target(spec.check)) << "so no earlier release checks it";
+    EXPECT_FALSE(member::parse_target(spec.check)) << "so no earlier release checks it";
     const registry::Member member{.spec = registry::Record(spec)};
     const GroupCheck shown = to_public(member, "a", registry_).spec.check;
     EXPECT_EQ(shown.type, given.type);
@@ -82,7 +85,7 @@ TEST_F(GroupsConversionTest, ACheckThatAnyMemberCanRunIsNotTied) {
        {std::pair("10.0.0.9:80", "10.0.0.1:7420"), {"127.0.0.1:80", "127.0.0.2:7420"}}) {
     registry::Check check{.kind = registry::CheckKind::tcp, .target = target};
 
-    ASSERT_TRUE(tie_to_host(check, "db1", address));
+    ASSERT_TRUE(lease_server::tie_to_host(check, "db1", address));
 
     EXPECT_EQ(check.target, target);
   }
@@ -92,7 +95,7 @@ TEST_F(GroupsConversionTest, ALoopbackCheckWithoutRoomForItsHostIsRefused) {
   registry::Check check{.kind = registry::CheckKind::http,
                         .target = "http://localhost/" + std::string(480, 'a')};
 
-  const auto tied = tie_to_host(check, "db1", "10.0.0.1:7420");
+  const auto tied = lease_server::tie_to_host(check, "db1", "10.0.0.1:7420");
 
   ASSERT_FALSE(tied);
   EXPECT_TRUE(tied.error().message.ends_with("at most 491")) << tied.error().message;
@@ -101,7 +104,8 @@ TEST_F(GroupsConversionTest, ALoopbackCheckWithoutRoomForItsHostIsRefused) {
 TEST_F(GroupsConversionTest, AHeartbeatWithoutALeaseIsNotOfAStranger) {
   apply("workers", client("w1"_id));
   const auto answer = [this](const std::string& id) {
-    return to_heartbeat_answer(registry::Heartbeat::no_such_lease, registry_, {"workers", id})
+    return lease_server::to_heartbeat_answer(registry::Heartbeat::no_such_lease, registry_,
+                                             {"workers", id})
         .error();
   };
 
@@ -134,7 +138,7 @@ TEST_F(GroupsConversionTest, SaysWhatWasFoundAndWhatIsAllowed) {
   GroupMemberSpec hasty = client("w1"_id);
   hasty.ttl = 5ms;
 
-  const auto join = checked_join("workers", hasty);
+  const auto join = lease_server::checked_join("workers", hasty);
 
   ASSERT_FALSE(join);
   EXPECT_EQ(join.error().field, "ttl");
@@ -143,7 +147,7 @@ TEST_F(GroupsConversionTest, SaysWhatWasFoundAndWhatIsAllowed) {
 
 TEST_F(GroupsConversionTest, WhatOnlyServicesHaveIsRefused) {
   const GroupCheck check{.type = CheckType::tcp, .target = "h:1", .successes = 2};
-  const auto join = checked_join("workers", {.id = "w1"_id, .check = check});
+  const auto join = lease_server::checked_join("workers", {.id = "w1"_id, .check = check});
   ASSERT_FALSE(join.has_value());
   EXPECT_EQ(join.error().field, "check.successes");
 }
@@ -153,7 +157,7 @@ TEST_F(GroupsConversionTest, AnOutcomeSaysWhatBecameOfTheRequest) {
     registry::Result result;
     result.status = status;
     result.number = 7;
-    return to_outcome(result, "workers", "w1"_id, registry::Registry({7, 7}));
+    return lease_server::to_outcome(result, "workers", "w1"_id, registry::Registry({7, 7}));
   };
   using registry::Status;
 
@@ -171,21 +175,22 @@ TEST_F(GroupsConversionTest, AnOutcomeSaysWhatBecameOfTheRequest) {
 TEST_F(GroupsConversionTest, WhereItCannotBeDoneTheReasonIsGiven) {
   using consensus::RequestFailure;
 
-  const Error refused = to_error(RequestFailure::no_leader, {consensus::Reason::Kind::engine_error,
-                                                             "two of three voters are missing"});
+  const Error refused = lease_server::to_error(
+      RequestFailure::no_leader,
+      {consensus::Reason::Kind::engine_error, "two of three voters are missing"});
 
   EXPECT_EQ(refused.code, ErrorCode::no_quorum);
   EXPECT_NE(refused.message.find("two of three voters are missing"), std::string::npos);
-  EXPECT_EQ(to_error(RequestFailure::timeout, {}).code, ErrorCode::timeout);
-  EXPECT_EQ(to_error(RequestFailure::overloaded, {}).code, ErrorCode::overloaded);
-  EXPECT_EQ(to_error(RequestFailure::too_large, {}).code, ErrorCode::invalid_option);
+  EXPECT_EQ(lease_server::to_error(RequestFailure::timeout, {}).code, ErrorCode::timeout);
+  EXPECT_EQ(lease_server::to_error(RequestFailure::overloaded, {}).code, ErrorCode::overloaded);
+  EXPECT_EQ(lease_server::to_error(RequestFailure::too_large, {}).code, ErrorCode::invalid_option);
 }
 
 TEST_F(GroupsConversionTest, ARefusalOfEtcdDoesNotBlameTheVoters) {
   const std::string refusal = "etcd refuses: etcdserver: user name is empty";
 
-  const Error error = to_error(consensus::RequestFailure::no_leader,
-                               {consensus::Reason::Kind::engine_error, refusal});
+  const Error error = lease_server::to_error(consensus::RequestFailure::no_leader,
+                                             {consensus::Reason::Kind::engine_error, refusal});
 
   EXPECT_EQ(error.message, "not saved: " + refusal);
 }
@@ -196,11 +201,11 @@ TEST_F(GroupsConversionTest, ATimeoutSaysThatTheOutcomeIsUnknownAndThenWhy) {
       "the outcome is unknown: this was not committed in time, but may still be; retry, or read "
       "the current state";
 
-  EXPECT_EQ(to_error(consensus::RequestFailure::timeout, {}).message, unknown);
-  EXPECT_EQ(
-      to_error(consensus::RequestFailure::timeout, {consensus::Reason::Kind::disk_error, disk})
-          .message,
-      unknown + ". Cause: " + disk);
+  EXPECT_EQ(lease_server::to_error(consensus::RequestFailure::timeout, {}).message, unknown);
+  EXPECT_EQ(lease_server::to_error(consensus::RequestFailure::timeout,
+                                   {consensus::Reason::Kind::disk_error, disk})
+                .message,
+            unknown + ". Cause: " + disk);
 }
 
 }  // namespace

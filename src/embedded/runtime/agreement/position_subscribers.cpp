@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "client/election/agent_side.hpp"
+#include "embedded/lease_server/position_news.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -26,7 +26,7 @@ bool PositionSubscribers::note(const registry::ViewDelta& change, const registry
   const auto all = by_group_.list_of(change.group);
   if (!all) return false;
   const bool was_empty = noted_.empty();
-  if (const auto ids = election::concerned_ids(change, group)) {
+  if (const auto ids = lease_server::concerned_ids(change, group)) {
     for (const std::string_view id : *ids) {
       if (const auto list = by_member_.list_of(position_key(change.group, id))) noted_.insert(list);
     }

@@ -32,7 +32,7 @@ bool is_pipe(const io::UniqueFd& fd) {
 
 }  // namespace
 
-std::expected<void, Error> TetherWitness::add(const WitnessedRequest& request,
+std::expected<void, Error> TetherWitness::add(const lease_server::WitnessedRequest& request,
                                               std::vector<io::UniqueFd> descriptors) {
   const auto invalid = std::unexpected(invalid_option(
       "descriptors", "send a pipe and one or two pidfds with this request, by SCM_RIGHTS"));
@@ -76,7 +76,8 @@ bool TetherWitness::has_room_for(std::size_t descriptors) const {
   return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 && descriptors <= limit.rlim_cur / 8;
 }
 
-bool TetherWitness::watch(const registry::MemberName& holder, const WitnessedRequest& request) {
+bool TetherWitness::watch(const registry::MemberName& holder,
+                          const lease_server::WitnessedRequest& request) {
   const auto found = processes_.find(request.process);
   if (found == processes_.end()) {
     if (unwatched_.size() == unwatched_max) unwatched_.pop_front();

@@ -14,19 +14,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
+#include "embedded/lease_server/host.hpp"
 #include "protocol/registry/registry.hpp"
 #include "rollcall/error.hpp"
 #include "system/io/process/unique_fd.hpp"
 
 namespace rollcall::runtime {
-
-/// Names the source of one request about leases.
-struct WitnessedRequest {
-  /// The id of its process, which the witness may not know.
-  std::string process = {};
-  /// No other request to this member has this number.
-  std::uint64_t number = 0;
-};
 
 /// Watches processes by the descriptors that they have sent, so it needs neither their pid
 /// namespace nor /proc. All work of a process has ended in two cases:
@@ -51,10 +44,10 @@ class TetherWitness {
   /// Takes the tether, the process's pidfd, and optionally that of its process 1. The leases of the
   /// request are watched at once, because the process may die before it renews them.
   /// Errors: invalid_option; overloaded.
-  std::expected<void, Error> add(const WitnessedRequest& request,
+  std::expected<void, Error> add(const lease_server::WitnessedRequest& request,
                                  std::vector<io::UniqueFd> descriptors);
   /// False if the process is unknown. The lease then waits for add() with this request's number.
-  bool watch(const registry::MemberName& holder, const WitnessedRequest& request);
+  bool watch(const registry::MemberName& holder, const lease_server::WitnessedRequest& request);
   /// Also forgets the processes that have had no lease for a while.
   void forget_ended(const registry::Registry& registry);
   [[nodiscard]] std::size_t lease_count() const;

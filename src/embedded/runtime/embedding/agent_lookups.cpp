@@ -100,8 +100,8 @@ Error must_not_wait() {
           "this call waits, so it cannot be made on the member's own threads"};
 }
 
-std::expected<ShardMap, Error> await_shard_map(Groups& groups, const std::string& name,
-                                               Consistency consistency,
+std::expected<ShardMap, Error> await_shard_map(runtime::MemberGroups& groups,
+                                               const std::string& name, Consistency consistency,
                                                runtime::ShardService::IfNone if_none) {
   const auto answer = std::make_shared<std::promise<std::expected<ShardMap, Error>>>();
   runtime::ShardService(groups, Groups::default_timeout)
@@ -109,13 +109,14 @@ std::expected<ShardMap, Error> await_shard_map(Groups& groups, const std::string
   return answer->get_future().get();
 }
 
-std::expected<Group, Error> watched_group(Groups& groups, const std::string& name) {
+std::expected<Group, Error> watched_group(runtime::MemberGroups& groups, const std::string& name) {
   auto group = groups.get(name, Consistency::local, Groups::Timeout::zero());
   if (group || group.error().code != ErrorCode::unknown_member) return group;
   return Group{.view = {.group = name}};
 }
 
-std::expected<ShardMap, Error> watched_shard_map(Groups& groups, const std::string& name) {
+std::expected<ShardMap, Error> watched_shard_map(runtime::MemberGroups& groups,
+                                                 const std::string& name) {
   return await_shard_map(groups, name, Consistency::local,
                          runtime::ShardService::IfNone::empty_map);
 }
@@ -124,12 +125,12 @@ std::expected<ShardMap, Error> watched_shard_map(Groups& groups, const std::stri
 /// repeats its state, which has `stale_for`, when the member becomes stale and when that ends.
 template <class State>
 auto group_watch(std::shared_ptr<runtime::AgreementLoop> loop, const std::string& name,
-                 std::expected<State, Error> (*read)(Groups&, const std::string&),
+                 std::expected<State, Error> (*read)(runtime::MemberGroups&, const std::string&),
                  std::function<void(const State&)> callback) {
   return [loop = std::move(loop), name, read,
           callback = std::move(callback)](const std::stop_token& stop) {
     runtime::GroupsImpl own(loop, [] { return true; });
-    Groups& groups = own;
+    runtime::MemberGroups& groups = own;
     const auto read_now = [&] {
       auto state = read(groups, name);
       return state ? std::optional(*std::move(state)) : std::nullopt;
@@ -271,7 +272,8 @@ std::expected<ShardMap, Error> Agent::shard_map(const std::string& group,
   if (groups() == nullptr) return std::unexpected(without_agreement());
   if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));
   if (!impl_->may_wait()) return std::unexpected(must_not_wait());
-  return await_shard_map(*groups(), group, consistency, runtime::ShardService::IfNone::refuse);
+  return await_shard_map(*runtime::groups_of(*this), group, consistency,
+                         runtime::ShardService::IfNone::refuse);
 }
 
 std::expected<Subscription, Error> Agent::watch_shards(const std::string& group,

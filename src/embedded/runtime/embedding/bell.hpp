@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "client/election/agent_side.hpp"
+#include "embedded/lease_server/position_news.hpp"
 #include "rollcall/subscription.hpp"
 
 namespace rollcall::runtime {
@@ -51,7 +51,7 @@ class Bell : public std::enable_shared_from_this<Bell> {
 
  private:
   struct Armed {
-    election::ToldPosition told;
+    lease_server::ToldPosition told;
     Subscription changes;
     std::shared_ptr<void> counted;
   };

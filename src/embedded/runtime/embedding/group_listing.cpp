@@ -161,31 +161,13 @@ class ListingCopy {
   GroupListing listing_;
 };
 
-GroupListing listing_of_views(const std::vector<View>& views, const GroupQuery& query) {
-  GroupListing listing;
-  for (const View& view : views) {
-    if (!query.agent.empty() || !is_asked_for(query, view.group, view.leader)) continue;
-    if (listing.total++ >= query.limit) continue;
-    listing.rows.push_back(
-        {view.group, view.number, view.leader, static_cast<std::uint32_t>(view.members.size())});
-  }
-  return listing;
-}
-
 }  // namespace
 
-void list_groups(Groups& groups, GroupQuery query, Consistency consistency, Groups::Timeout timeout,
-                 Groups::Callback<GroupListing> done) {
-  if (const auto* const own = dynamic_cast<const GroupsImpl*>(&groups)) {
-    return run_read(own->shared_loop(), {consistency, timeout}, std::move(done),
-                    [query = std::move(query)](AgreementLoop& loop, auto answer) {
-                      run_slices(loop, std::make_shared<ListingCopy>(query, std::move(answer)));
-                    });
-  }
-  groups.list(
-      consistency, timeout, [query = std::move(query), done = std::move(done)](const auto& views) {
-        views ? done(listing_of_views(*views, query)) : done(std::unexpected(views.error()));
-      });
+void GroupsImpl::listing(GroupQuery query, Reading reading, Callback<GroupListing> done) {
+  run_read(loop_, {reading.consistency, reading.timeout}, std::move(done),
+           [query = std::move(query)](AgreementLoop& loop, auto answer) {
+             run_slices(loop, std::make_shared<ListingCopy>(query, std::move(answer)));
+           });
 }
 
 }  // namespace rollcall::runtime

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/wall_time.hpp"
-#include "rollcall/groups.hpp"
 
 /// The list of groups that operators see: who holds what, and what is wrong.
 namespace rollcall::runtime {
@@ -64,10 +63,5 @@ struct GroupListing {
   /// With GroupQuery::agent: the leases that may be that agent's, because theirs is not known.
   std::size_t unknown_leases = 0;
 };
-
-/// Errors and threads are as for Groups::list(). Another implementation of Groups knows no agents,
-/// times or problems.
-void list_groups(Groups& groups, GroupQuery query, Consistency consistency, Groups::Timeout timeout,
-                 Groups::Callback<GroupListing> done);
 
 }  // namespace rollcall::runtime

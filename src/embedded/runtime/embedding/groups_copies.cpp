@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/schema/errors.hpp"
+#include "embedded/lease_server/refusal_texts.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
@@ -228,7 +229,7 @@ struct ChangesCopy {
   [[nodiscard]] Error error_of(registry::WatchError error) const {
     switch (error) {
       case registry::WatchError::no_such_group:
-        return unknown_group(name);
+        return lease_server::unknown_group(name);
       case registry::WatchError::too_old:
         break;
       case registry::WatchError::in_future:
@@ -264,7 +265,7 @@ std::optional<Error> doubt_about_none(const AgreementLoop& loop, Consistency con
 
 Error missing_group(const AgreementLoop& loop, const std::string& group, Consistency consistency) {
   if (loop.read_gate().is_open()) {
-    return doubt_about_none(loop, consistency).value_or(unknown_group(group));
+    return doubt_about_none(loop, consistency).value_or(lease_server::unknown_group(group));
   }
   Error error = closed_gate_error(loop);
   error.message.insert(0, "the stored copy lacks this group, which may exist: ");

@@ -10,7 +10,7 @@
 
 #include "base/schema/errors.hpp"
 #include "embedded/runtime/agreement/agreement_loop.hpp"
-#include "embedded/runtime/embedding/group_reader.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "rollcall/groups.hpp"
 
 /// Answers that are copies of a large part of the registry, put together in slices between which

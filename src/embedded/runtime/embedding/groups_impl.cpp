@@ -7,8 +7,7 @@
 
 #include "base/schema/errors.hpp"
 #include "base/text.hpp"
-#include "client/election/agent_side.hpp"
-#include "client/election/position.hpp"
+#include "embedded/lease_server/answers.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "embedded/runtime/embedding/founding_result.hpp"
 #include "embedded/runtime/embedding/groups_copies.hpp"
@@ -73,76 +72,6 @@ using consensus::RequestFailure;
 
 using DismissReason = registry::Dismiss::Reason;
 
-/// Adds what only a join tells.
-Groups::Callback<GroupOutcome> with_position(AgreementLoop& loop, std::string id,
-                                             Groups::Callback<GroupOutcome> done) {
-  return [&loop, id = std::move(id), done = std::move(done)](auto outcome) {
-    const registry::Group* const found = outcome ? loop.registry().find(outcome->group) : nullptr;
-    if (const registry::Member* const member = found == nullptr ? nullptr : found->find(id)) {
-      outcome->leads = found->is_holder(*member);
-      if (outcome->changed && member->since == outcome->view) outcome->incarnation = outcome->view;
-    }
-    done(std::move(outcome));
-  };
-}
-
-std::expected<GroupOutcome, Error> after_heartbeat(
-    AgreementLoop& loop, const election::Renewal& renewal, const std::string& process,
-    const std::expected<registry::Heartbeat, RequestFailure>& result) {
-  if (!result) {
-    if (result.error() == RequestFailure::timeout && !loop.is_stopped()) {
-      const std::string cause = to_text(loop.trouble());
-      return std::unexpected(
-          Error{ErrorCode::timeout, "no majority of voters has confirmed the renewal in time" +
-                                        (cause.empty() ? "" : ": " + cause)});
-    }
-    const bool was_sent = result.error() != RequestFailure::no_leader;
-    const auto stale = was_sent ? std::nullopt : loop.stale_error();
-    return std::unexpected(stale ? *stale : failure_error(loop, result.error()));
-  }
-  const registry::MemberName& name = renewal.name();
-  if (auto renewed = to_heartbeat_answer(*result, loop.registry(), name); !renewed) {
-    return std::unexpected(std::move(renewed).error());
-  }
-  GroupOutcome outcome{.group = name.group, .incarnation = renewal.found_incarnation()};
-  if (!process.empty() && !loop.is_stopped()) {
-    outcome.is_watched = loop.witness().watch(name, *member::parse_process(process));
-  }
-  if (!loop.read_gate().is_open() || name.incarnation == 0) return outcome;
-  // A member leads until it goes, so an old view that has it first is still right.
-  if (const registry::Member* const member = loop.registry().find_member(name)) {
-    const registry::Group& group = *loop.registry().find(name.group);
-    // It was drained after the renewal.
-    if (member->state.is_drained) {
-      return std::unexpected(
-          to_heartbeat_answer(registry::Heartbeat::expiring, loop.registry(), name).error());
-    }
-    outcome.view = group.number();
-    outcome.leads = group.is_holder(*member);
-    const auto origin = process.empty() ? registry::Origin() : member->spec.origin();
-    if (origin != registry::Origin()) outcome.token_name = origin.token_name;
-    if (group.shards() != nullptr) {
-      outcome.shards = election::position_in(loop.registry(), name).shards;
-    }
-  }
-  return outcome;
-}
-
-void send_renewal(AgreementLoop& loop, election::Renewal renewal, std::string process,
-                  Duration timeout, Groups::Callback<GroupOutcome> done) {
-  registry::MemberName name = renewal.name();
-  loop.heartbeat(std::move(name), timeout,
-                 [&loop, renewal = std::move(renewal), process = std::move(process),
-                  until = io::current_instant() + timeout,
-                  done = std::move(done)](const auto& result) mutable {
-                   if (!result || !renewal.on_answer(*result)) {
-                     return done(after_heartbeat(loop, renewal, process, result));
-                   }
-                   const Duration left = std::max(until - io::current_instant(), Duration::zero());
-                   send_renewal(loop, std::move(renewal), {}, left, std::move(done));
-                 });
-}
-
 }  // namespace
 
 // --- Writes ----------------------------------------------------------------------------------
@@ -152,81 +81,48 @@ void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, T
   join_as({}, group, member, timeout, std::move(done));
 }
 
-void GroupsImpl::join_as(Joiner joiner, const std::string& group, const GroupMemberSpec& member,
-                         Timeout timeout, Callback<GroupOutcome> done) {
-  auto join = checked_join(group, member);
-  if (!join) return done(std::unexpected(std::move(join).error()));
-  join->member.claim = std::move(joiner.claim);
-  join->member.token_name = std::move(joiner.token_name);
-  join->member.agent = loop_->self();
-  if (member.ends_with_member) join->member.ends_with = loop_->self();
-  run(loop_, std::move(done),
-      [join = std::move(*join), timeout](AgreementLoop& loop, auto answer) mutable {
-        if (join.member.check.kind != registry::CheckKind::none) {
-          auto tied = tie_to_host(join.member.check, loop.self(), loop.own_address());
-          if (!tied) return answer(std::unexpected(std::move(tied).error()));
-        }
-        auto on_result = outcome_of(loop, join.group, join.member.id,
-                                    with_position(loop, join.member.id, std::move(answer)));
-        loop.submit(std::move(join), timeout, std::move(on_result));
-      });
+void GroupsImpl::join_as(const std::string& token_name, const std::string& group,
+                         const GroupMemberSpec& member, Timeout timeout,
+                         Callback<GroupOutcome> done) {
+  perform(lease_server::prepare_join(group, member, {loop_->self(), token_name}), timeout,
+          std::move(done));
+}
+
+void GroupsImpl::perform(lease_server::Prepared operation, Timeout timeout,
+                         Callback<GroupOutcome> done) {
+  if (!operation) return done(std::unexpected(std::move(operation).error()));
+  const Priority rank = lease_server::is_urgent(*operation) ? Priority::urgent : Priority::ordinary;
+  auto work = [operation = *std::move(operation), timeout](AgreementLoop& loop,
+                                                           auto answer) mutable {
+    lease_server::perform(loop, std::move(operation), timeout, std::move(answer));
+  };
+  run(loop_, std::move(done), std::move(work), rank);
 }
 
 void GroupsImpl::leave(const std::string& group, const std::string& id, Timeout timeout,
                        Callback<GroupOutcome> done) {
-  dismiss({{group, id}, DismissReason::leave}, timeout, std::move(done));
+  perform(lease_server::prepare_dismissal({{group, id}, DismissReason::leave}), timeout,
+          std::move(done));
 }
 
 void GroupsImpl::remove(const std::string& group, const std::string& id, Timeout timeout,
                         Callback<GroupOutcome> done) {
-  dismiss({{group, id}, DismissReason::remove}, timeout, std::move(done));
+  perform(lease_server::prepare_dismissal({{group, id}, DismissReason::remove}), timeout,
+          std::move(done));
 }
 
 void GroupsImpl::remove_now(const std::string& group, const std::string& id, Timeout timeout,
                             Callback<GroupOutcome> done) {
-  dismiss({{group, id}, DismissReason::remove_now}, timeout, std::move(done));
+  perform(lease_server::prepare_dismissal({{group, id}, DismissReason::remove_now}), timeout,
+          std::move(done));
 }
 
 void GroupsImpl::release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
                          Callback<GroupOutcome> done) {
   DismissReason reason = holder.incarnation == 0 ? DismissReason::leave : DismissReason::released;
   if (cause == ReleaseCause::expired) reason = DismissReason::process_ended;
-  dismiss({{holder.group, holder.id, holder.incarnation}, reason}, timeout, std::move(done));
-}
-
-void GroupsImpl::dismiss(const registry::Dismiss& command, Timeout timeout,
-                         Callback<GroupOutcome> done) {
-  const registry::MemberName& name = command.member;
-  const bool is_by_operator = command.reason >= DismissReason::remove;
-  auto checked =
-      is_by_operator ? check_removal(name.group, name.id) : check_client(name.group, name.id);
-  if (!checked) return done(std::unexpected(std::move(checked).error()));
-  const auto submit = [command, timeout](AgreementLoop& loop, auto answer) {
-    const auto tell = [answer = std::move(answer)](auto outcome) {
-      if (outcome) outcome->stays = outcome->incarnation != 0;
-      answer(std::move(outcome));
-    };
-    loop.submit(command, timeout, outcome_of(loop, command.member.group, command.member.id, tell));
-  };
-  run<Priority::urgent>(loop_, std::move(done), submit);
-}
-
-void GroupsImpl::set_meta(const registry::MemberName& name, const Tags& meta, Timeout timeout,
-                          Callback<GroupOutcome> done) {
-  auto entries = check_client(name.group, name.id).and_then([&] { return checked_meta(meta); });
-  if (!entries) return done(std::unexpected(std::move(entries).error()));
-  const auto submit = [change = registry::SetMeta{name, *std::move(entries)}, timeout](
-                          AgreementLoop& loop, auto answer) {
-    const auto tell = [&loop, holder = change.member, answer = std::move(answer)](auto outcome) {
-      if (outcome || outcome.error().code != ErrorCode::unknown_member) {
-        return answer(std::move(outcome));
-      }
-      answer(std::unexpected(
-          to_heartbeat_answer(registry::Heartbeat::expiring, loop.registry(), holder).error()));
-    };
-    loop.submit(change, timeout, outcome_of(loop, change.member.group, change.member.id, tell));
-  };
-  run(loop_, std::move(done), submit);
+  perform(lease_server::prepare_dismissal({{holder.group, holder.id, holder.incarnation}, reason}),
+          timeout, std::move(done));
 }
 
 void GroupsImpl::heartbeat(const std::string& group, const std::string& id, Timeout timeout,
@@ -237,35 +133,7 @@ void GroupsImpl::heartbeat(const std::string& group, const std::string& id, Time
 }
 
 void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done) {
-  if (auto checked = check_client(holder.group, holder.id); !checked) {
-    return done(std::unexpected(std::move(checked).error()));
-  }
-  if (!holder.process.empty() &&
-      (holder.incarnation == 0 || !member::parse_process(holder.process))) {
-    return done(std::unexpected(invalid_option(
-        "process", "found '" + shown(holder.process) + "'; allowed: " +
-                       std::string(member::process_name_rule) + ", together with an incarnation")));
-  }
-  run_caught_up<Priority::urgent>(
-      loop_, consensus::topic_of(holder.group), std::move(done),
-      [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
-        const bool may_guess = holder.incarnation == 0 && loop.read_gate().is_open();
-        election::Renewal renewal(
-            {std::move(holder.group), std::move(holder.id), holder.incarnation},
-            may_guess ? &loop.registry() : nullptr);
-        send_renewal(loop, std::move(renewal), std::move(holder.process), timeout,
-                     std::move(answer));
-      });
-}
-
-void GroupsImpl::add_witness(const WitnessedRequest& request,
-                             std::shared_ptr<std::vector<io::UniqueFd>> descriptors,
-                             Callback<void> done) {
-  run<Priority::urgent>(
-      loop_, std::move(done),
-      [request, sent = std::move(descriptors)](AgreementLoop& loop, const auto& answer) {
-        answer(loop.witness().tethers().add(request, std::move(*sent)));
-      });
+  perform(lease_server::prepare_renewal(holder), timeout, std::move(done));
 }
 
 void GroupsImpl::set_leader(const std::string& name, Timeout timeout, Callback<void> done) {
@@ -280,11 +148,13 @@ void GroupsImpl::set_leader(const std::string& name, Timeout timeout, Callback<v
     if (std::string why = loop.why_not_leader(name); !why.empty()) {
       return answer(std::unexpected(Error{ErrorCode::not_allowed, std::move(why), "name"}));
     }
-    loop.submit_leader(name, timeout,
-                       outcome_of(loop, std::string(registry::cluster_group), name,
-                                  [answer](const std::expected<GroupOutcome, Error>& outcome) {
-                                    outcome ? answer({}) : answer(std::unexpected(outcome.error()));
-                                  }));
+    loop.submit_leader(name, timeout, [&loop, name, answer](const auto& result) {
+      if (!result)
+        return answer(std::unexpected(lease_server::failure_error(loop, result.error())));
+      const std::string cluster(registry::cluster_group);
+      answer(lease_server::to_outcome(*result, cluster, name, loop.registry())
+                 .transform([](const GroupOutcome&) {}));
+    });
   };
   run_read(loop_, {Consistency::linearizable, timeout}, std::move(done), submit);
 }
@@ -318,7 +188,7 @@ void GroupsImpl::set_voters(std::size_t voters, Timeout timeout, Callback<void> 
         static_cast<std::uint8_t>(voters), timeout,
         [&loop, answer = std::move(answer)](std::expected<void, RequestFailure> result) {
           if (result) return answer({});
-          answer(std::unexpected(failure_error(loop, result.error())));
+          answer(std::unexpected(lease_server::failure_error(loop, result.error())));
         });
   });
 }
@@ -363,21 +233,6 @@ void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout 
            [group, consistency](AgreementLoop& loop, auto answer) {
              copy_group(loop, group, consistency, std::move(answer));
            });
-}
-
-void GroupsImpl::read_position(const registry::MemberName& asker, const std::string& claim,
-                               Timeout timeout, Callback<election::Position> done) {
-  const auto locate = [name = registry::MemberName{asker.group, asker.id}, claim](
-                          AgreementLoop& loop, const auto& answer) {
-    election::Position position = election::position_in(loop.registry(), name);
-    position.creator = election::creator_in(loop.registry(), name, claim);
-    answer(position);
-  };
-  const auto read = [timeout, locate](AgreementLoop& loop, const auto& answer) {
-    after_read(loop, timeout, answer, locate);
-  };
-  if (asker.incarnation == 0) return run(loop_, std::move(done), read);
-  run<Priority::urgent>(loop_, std::move(done), read);
 }
 
 void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {

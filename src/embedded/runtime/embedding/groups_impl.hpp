@@ -5,12 +5,11 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "client/election/messages.hpp"
 #include "embedded/runtime/agreement/agreement_loop.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "rollcall/candidate.hpp"
 #include "rollcall/groups.hpp"
 #include "rollcall/member.hpp"
@@ -24,7 +23,7 @@ namespace rollcall::runtime {
 /// so that reading a group of a hundred thousand members does not block other callers.
 ///
 /// Threads: any. The loop must live as long as this; callbacks need only the loop.
-class GroupsImpl final : public Groups {
+class GroupsImpl final : public MemberGroups {
  public:
   /// For a cluster of N members, at most this many / N views are returned at once, the latest ones.
   static constexpr std::size_t view_members_max = 262'144;
@@ -64,31 +63,34 @@ class GroupsImpl final : public Groups {
   [[nodiscard]] Subscription on_change_of(const std::string& group, OnChange callback) override;
   [[nodiscard]] Subscription on_leader(OnLeader callback) override;
 
+  void join_as(const std::string& token_name, const std::string& group,
+               const GroupMemberSpec& member, Timeout timeout,
+               Callback<GroupOutcome> done) override;
+  void perform(lease_server::Prepared operation, Timeout timeout,
+               Callback<GroupOutcome> done) override;
+  // group_reads.cpp
+  void summary(const std::string& group, Reading reading, Callback<GroupSummary> done) override;
+  void summaries(Reading reading, Callback<std::vector<GroupSummary>> done) override;
+  void totals(Reading reading, Callback<GroupTotals> done) override;
+  void share(const std::string& group, std::size_t members_max, Reading reading,
+             Callback<SharedGroup::Ptr> done) override;
+  [[nodiscard]] member::LostLeases lost_leases() const override;
+  [[nodiscard]] Subscription on_position(
+      const std::string& group, const std::string& id,
+      std::function<void(const election::Position&)> callback) override;
+  [[nodiscard]] Subscription on_notes(
+      std::function<void(const member::GroupNote&)> callback) override;
+  // group_listing.cpp
+  void listing(GroupQuery query, Reading reading, Callback<GroupListing> done) override;
+
   using Groups::get;
   using Groups::heartbeat;
   using Groups::join;
   using Groups::leave;
 
-  [[nodiscard]] const std::shared_ptr<AgreementLoop>& shared_loop() const { return loop_; }
+  [[nodiscard]] const std::shared_ptr<AgreementLoop>& shared_loop() const override { return loop_; }
   [[nodiscard]] bool may_wait() const { return may_wait_(); }
 
-  /// What a join says beside its GroupMemberSpec; see registry::MemberSpec.
-  struct Joiner {
-    std::string token_name = {};
-    std::optional<std::string> claim = {};
-  };
-  void join_as(Joiner joiner, const std::string& group, const GroupMemberSpec& member,
-               Timeout timeout, Callback<GroupOutcome> done);
-
-  // For elections; see lease_service.hpp.
-  [[nodiscard]] AgreementLoop& loop() const { return *loop_; }
-  void dismiss(const registry::Dismiss& command, Timeout timeout, Callback<GroupOutcome> done);
-  void set_meta(const registry::MemberName& name, const Tags& meta, Timeout timeout,
-                Callback<GroupOutcome> done);
-  void read_position(const registry::MemberName& asker, const std::string& claim, Timeout timeout,
-                     Callback<election::Position> done);
-  void add_witness(const WitnessedRequest& request,
-                   std::shared_ptr<std::vector<io::UniqueFd>> descriptors, Callback<void> done);
   /// Drives this member's candidates. The first call starts it, and throws if it cannot.
   std::expected<std::shared_ptr<lease::Scheduler>, Error> scheduler();
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/schema/errors.hpp"
+#include "embedded/lease_server/answers.hpp"
 #include "embedded/runtime/agreement/agreement_loop.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "system/io/process/always_answered.hpp"
@@ -25,25 +26,9 @@ inline Error refusal_error(AgreementLoop::Refusal refusal) {
               "faults, or none, to end it",
               {}};
     case AgreementLoop::Refusal::overloaded:
-      return to_error(consensus::RequestFailure::overloaded, {});
+      return lease_server::to_error(consensus::RequestFailure::overloaded, {});
   }
   return closed_error();
-}
-
-inline Error failure_error(AgreementLoop& loop, consensus::RequestFailure failure) {
-  if (loop.is_stopped()) return closed_error();
-  return to_error(failure, loop.trouble());
-}
-
-inline Error failed_read_error(AgreementLoop& loop, consensus::RequestFailure failure) {
-  Error error = failure_error(loop, failure);
-  if (error.code != ErrorCode::no_quorum && error.code != ErrorCode::timeout) return error;
-  const consensus::Reason trouble = loop.trouble();
-  error.message = trouble.kind == consensus::Reason::Kind::engine_error
-                      ? "this read was not confirmed in time"
-                      : "no majority of voters has confirmed this read in time";
-  if (trouble) error.message += ": " + to_text(trouble);
-  return error;
 }
 
 /// The whole history is about a hundred pages, and each takes a round trip.
@@ -67,8 +52,9 @@ inline Error failed_recall_error(AgreementLoop& loop, consensus::RequestFailure 
 }
 
 /// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
-template <Priority Rank = Priority::ordinary, class Done, class Work>
-void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
+template <class Done, class Work>
+void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work,
+         Priority rank = Priority::ordinary) {
   auto answer = io::always_answered(std::move(done));
   const auto refusal = loop->post(
       [&loop = *loop, answer, work = std::move(work)](AgreementLoop::Standing standing) mutable {
@@ -77,7 +63,7 @@ void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
         }
         work(loop, std::move(answer));
       },
-      Rank);
+      rank);
   if (refusal) answer(std::unexpected(refusal_error(*refusal)));
 }
 
@@ -86,7 +72,8 @@ template <class Done, class Work>
 void after_read(AgreementLoop& loop, Duration timeout, Done done, Work work) {
   loop.read(timeout, [&loop, done = std::move(done), work = std::move(work)](
                          std::expected<void, consensus::RequestFailure> result) {
-    if (!result) return done(std::unexpected(failed_read_error(loop, result.error())));
+    if (!result)
+      return done(std::unexpected(lease_server::failed_read_error(loop, result.error())));
     work(loop, done);
   });
 }
@@ -113,18 +100,17 @@ void through_gate(AgreementLoop& loop, Duration timeout, Done done, Work work) {
 }
 
 /// Like run(), when this member has the writes to this topic that it has put off.
-template <Priority Rank = Priority::ordinary, class Done, class Work>
+template <class Done, class Work>
 void run_caught_up(const std::shared_ptr<AgreementLoop>& loop, consensus::Topic topic, Done done,
                    Work work) {
-  run<Rank>(loop, std::move(done),
-            [topic, work = std::move(work)](AgreementLoop& here, auto answer) mutable {
-              here.when_caught_up(
-                  topic, Rank,
-                  [&here, answer = std::move(answer), work = std::move(work)]() mutable {
-                    if (here.is_stopped()) return answer(std::unexpected(closed_error()));
-                    work(here, std::move(answer));
-                  });
-            });
+  run(loop, std::move(done),
+      [topic, work = std::move(work)](AgreementLoop& here, auto answer) mutable {
+        here.when_caught_up(topic, Priority::ordinary,
+                            [&here, answer = std::move(answer), work = std::move(work)]() mutable {
+                              if (here.is_stopped()) return answer(std::unexpected(closed_error()));
+                              work(here, std::move(answer));
+                            });
+      });
 }
 
 /// The writes that a read must have. Even a member that takes writes in batches has the latest view
@@ -142,18 +128,6 @@ inline void attend_soon(AgreementLoop& loop, consensus::Topic topic) {
       loop.when_caught_up(topic, Priority::ordinary, [] {});
     }
   });
-}
-
-/// What the answer to a write about that member becomes for its asker.
-template <class Done>
-AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::string id,
-                                   Done done) {
-  return [&loop, group = std::move(group), id = std::move(id), done = std::move(done)](
-             const std::expected<registry::Result, consensus::RequestFailure>& result) {
-    using Outcome = std::expected<GroupOutcome, Error>;
-    done(result ? to_outcome(*result, group, id, loop.registry())
-                : Outcome(std::unexpect, failure_error(loop, result.error())));
-  };
 }
 
 struct ReadTerms {

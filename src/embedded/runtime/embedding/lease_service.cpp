@@ -4,213 +4,96 @@
 
 #include <algorithm>
 #include <atomic>
-#include <set>
 #include <utility>
 
-#include "base/schema/errors.hpp"
-#include "client/election/agent_side.hpp"
-#include "embedded/runtime/agreement/groups_conversion.hpp"
-#include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
-#include "embedded/runtime/embedding/shard_service.hpp"
+#include "system/io/process/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {
 
-using OnPosition = Groups::Callback<election::Position>;
-
-/// Threads: the agreement's.
-struct PositionFollower {
-  void report(const AgreementLoop& loop) {
-    auto position = filter.next(loop.readable_registry());
-    if (position) on_news->call(*std::move(position));
-  }
-
-  election::PositionFilter filter;
-  std::shared_ptr<io::CallbackSlot<const election::Position&>> on_news;
-};
-
-/// Bounds the answer to a batch that names one large worker again and again.
-///
-/// Threads: the agreement's, on which alone answers have shards.
-class ListedShards {
- public:
-  election::Answer pass(std::uint64_t worker, election::Answer answer) {
-    if (!answer || answer->shards.empty() || workers_.insert(worker).second) return answer;
-    repeated_ += answer->shards.size();
-    if (repeated_ <= repeated_max) return answer;
-    return std::unexpected(
-        Error{ErrorCode::timeout,
-              "this batch names one worker too often to list its shards for each call"});
-  }
-
- private:
-  static constexpr std::size_t repeated_max = 2 * std::size_t{registry::shards_per_group_max};
-
-  std::set<std::uint64_t> workers_;
-  std::size_t repeated_ = 0;
-};
-
-/// For a program's own implementation of Groups, as is the next.
-election::Answer answer_of_read(const std::expected<Group, Error>& group, const std::string& id) {
-  if (!group && group.error().code == ErrorCode::unknown_member) return {};
-  if (!group) return std::unexpected(group.error());
-  const auto member = std::ranges::find_if(
-      group->members, [&id](const GroupMember& one) { return one.spec.id == id; });
-  return election::Position{.view = group->view.number,
-                            .incarnation = member == group->members.end() ? 0 : member->since,
-                            .leads = group->view.leader == id,
-                            .leader = group->view.leader,
-                            .is_renumbered = group->view.cause == "renumbered"};
+void serve_lease(const MemberGroups& groups, const lease::Call& call,
+                 const lease_server::Caller& caller, Duration timeout,
+                 Groups::Callback<election::Position> done) {
+  auto served = lease_server::ServedCall::of(call, caller, groups.shared_loop()->self());
+  if (!served) return done(std::unexpected(std::move(served).error()));
+  const Priority rank = served->is_urgent() ? Priority::urgent : Priority::ordinary;
+  auto work = [served = *std::move(served), timeout](AgreementLoop& loop, auto answer) mutable {
+    std::move(served).serve(loop, timeout, std::move(answer));
+  };
+  run(groups.shared_loop(), std::move(done), std::move(work), rank);
 }
 
-election::Answer answer_of_write(const std::expected<GroupOutcome, Error>& outcome,
-                                 election::Action action) {
-  using election::Position;
-  if (!outcome) return std::unexpected(outcome.error());
-  // A join's `leads` can be of a later view than its `view`, which then is too low as a token.
-  if (action == election::Action::join) return Position{.incarnation = outcome->incarnation};
-  return Position{.view = outcome->view, .leads = outcome->leads};
-}
+using OnHoldAnswer = std::function<void(election::HoldAnswer)>;
 
-/// One call. `member_` is null for a program's own implementation of Groups, which then gets only
-/// the public functions.
-class ServedCall {
- public:
-  ServedCall(Groups& groups, const lease::Call& call, const LeaseCaller& caller, Duration timeout)
-      : groups_(groups),
-        member_(dynamic_cast<GroupsImpl*>(&groups)),
-        call_(call),
-        caller_(caller),
-        holder_{call.group, call.member.id, call.request.incarnation},
-        timeout_(timeout) {}
+/// Threads: one step at a time. Only a step that the loop has refused ends on another thread.
+struct ServedHold : std::enable_shared_from_this<ServedHold> {
+  ServedHold(const MemberGroups& its_groups, lease_server::HoldCall its_call)
+      : groups(its_groups),
+        loop(*its_groups.shared_loop()),
+        call(std::move(its_call)) {}
 
-  void start(const OnPosition& done) const {
-    switch (call_.request.action) {
-      case election::Action::read:
-        return read(done);
-      case election::Action::join:
-        if (!member_) return groups_.join(call_.group, call_.member, timeout_, then_locate(done));
-        return member_->join_as({caller_.token_name, call_.claim}, call_.group, call_.member,
-                                timeout_, then_locate(done));
-      case election::Action::renew:
-        if (caller_.is_self && !call_.wants_witness && member_) withdraw_own_note();
-        return groups_.renew(holder_, timeout_, then_locate(done));
-      case election::Action::release:
-        return release(done);
-      case election::Action::hand_over:
-        return ShardService(groups_, timeout_)
-            .release(holder_.group, holder_.id, call_.request.shards, reported(then_locate(done)));
-      case election::Action::drain:
-        return ShardService(groups_, timeout_)
-            .set_state(holder_, ShardMap::WorkerState::draining, reported(then_locate(done)));
-      case election::Action::set_meta:
-        if (!member_) {
-          return done(std::unexpected(Error{ErrorCode::not_allowed, "this member sets no meta"}));
-        }
-        return member_->set_meta(name(), call_.member.meta, timeout_, reported(then_locate(done)));
+  void start() {
+    const bool must_disarm = call.gives_up_something() && !caller->bell.expired();
+    if (!call.may_join() && !must_disarm) return take(call.start(nullptr));
+    const auto begin = [self = shared_from_this()](const std::expected<void, Error>& begun) {
+      if (!begun) return self->done(std::unexpected(begun.error()));
+      // Its own release is no news to the client.
+      if (const auto bell = self->caller->bell.lock()) bell->disarm(self->call.name());
+      self->take(self->call.start(self->copy()));
+    };
+    const auto confirm = [](AgreementLoop&, const auto& answer) {
+      answer(std::expected<void, Error>());
+    };
+    run(groups.shared_loop(), Groups::Callback<void>(begin), confirm,
+        call.may_join() ? Priority::ordinary : Priority::urgent);
+  }
+
+  void take(lease_server::HoldCall::Step step) {
+    const auto* const next = std::get_if<election::Call>(&step);
+    if (next == nullptr) return finish(std::get<election::HoldAnswer>(std::move(step)));
+    const Duration left = std::max(until - io::current_instant(), Duration::zero());
+    serve_lease(groups, *next, caller->caller, left,
+                [self = shared_from_this()](const election::Answer& answer) {
+                  if (!answer && answer.error().code == ErrorCode::closed) {
+                    return self->done(std::unexpected(answer.error()));
+                  }
+                  self->take(self->call.on_answer(answer, self->copy()));
+                });
+  }
+
+  void finish(election::HoldAnswer answer) {
+    auto* const holding = answer ? std::get_if<election::Holding>(&*answer) : nullptr;
+    if (holding != nullptr && is_in_loop()) {
+      if (process && loop.watch_process(call.name(), *process)) holding->is_watched = true;
+      if (const auto bell = caller->bell.lock()) bell->arm(loop, call.name());
     }
+    done(std::move(answer));
   }
 
- private:
-  [[nodiscard]] registry::MemberName name() const {
-    return {holder_.group, holder_.id, holder_.incarnation};
-  }
-  [[nodiscard]] AgreementLoop* loop() const { return member_ ? &member_->loop() : nullptr; }
-
-  void read(const OnPosition& done) const {
-    if (member_) {
-      return member_->read_position(name(), call_.claim, timeout_, done);
-    }
-    groups_.get(call_.group, Consistency::linearizable, timeout_,
-                [done, id = holder_.id](const auto& group) { done(answer_of_read(group, id)); });
+  [[nodiscard]] bool is_in_loop() const { return loop.is_current() && !loop.is_stopped(); }
+  [[nodiscard]] const registry::Registry* copy() const {
+    return is_in_loop() ? loop.readable_registry() : nullptr;
   }
 
-  /// Does not wait for the renewal, which needs a majority.
-  void withdraw_own_note() const {
-    const auto withdraw = [here = loop(), own = name()](AgreementLoop::Standing) {
-      here->witness().set_own(own, /*ends_with_restart=*/false);
-    };
-    loop()->post(withdraw, Priority::urgent);
-  }
-
-  /// A member reports success on the agreement's thread.
-  [[nodiscard]] Groups::Callback<GroupOutcome> then_locate(const OnPosition& done) const {
-    return
-        [done, here = loop(), name = name(), action = call_.request.action,
-         is_self = caller_.is_self, request = caller_.request, wants_witness = call_.wants_witness,
-         has_lapsed = call_.request.has_lapsed](const auto& outcome) mutable {
-          if (!outcome || here == nullptr) return done(answer_of_write(outcome, action));
-          if (action == election::Action::join) name.incarnation = outcome->incarnation;
-          election::Position position =
-              election::position_after(action, here->readable_registry(), name);
-          if (name.incarnation == 0 || here->is_stopped()) return done(position);
-          if (action != election::Action::join && action != election::Action::renew) {
-            return done(position);
-          }
-          if (has_lapsed && action == election::Action::renew) here->report_lapse(name);
-          if (is_self) {
-            here->witness().set_own(name, wants_witness);
-          } else if (wants_witness) {
-            position.is_watched = here->witness().tethers().watch(name, request);
-          }
-          done(position);
-        };
-  }
-
-  void release(const OnPosition& done) const {
-    const registry::Dismiss removal = election::release_of(name(), call_.request);
-    const auto answer = [done, here = loop(), removal](const auto& outcome) {
-      if (outcome) {
-        const registry::Registry* const copy = here ? here->readable_registry() : nullptr;
-        return done(election::position_after(election::Action::release, copy, removal.member));
-      }
-      // Such failures come on the agreement's thread.
-      if (here && election::is_release_repeated(outcome.error().code)) here->end_lease(removal);
-      done(std::unexpected(outcome.error()));
-    };
-    if (member_) return member_->dismiss(removal, timeout_, reported(answer));
-    groups_.release(holder_, ReleaseCause::left, timeout_, reported(answer));
-  }
-
-  [[nodiscard]] Groups::Callback<GroupOutcome> reported(Groups::Callback<GroupOutcome> next) const {
-    if (!caller_.on_given_up) return next;
-    return [report = caller_.on_given_up, action = call_.request.action, holder = holder_,
-            next = std::move(next)](const auto& outcome) {
-      report(action, holder, outcome);
-      next(outcome);
-    };
-  }
-
-  Groups& groups_;
-  GroupsImpl* member_;
-  const lease::Call& call_;
-  const LeaseCaller& caller_;
-  LeaseHolder holder_;
-  Duration timeout_;
+  const MemberGroups& groups;
+  AgreementLoop& loop;
+  lease_server::HoldCall call;
+  std::optional<member::ProcessName> process;
+  std::shared_ptr<const HoldCaller> caller;
+  Instant until{};
+  OnHoldAnswer done;
 };
 
 }  // namespace
 
-void join_as(Groups& groups, const JoinRequest& request, Groups::Callback<GroupOutcome> done) {
-  const auto& [group, member, token_name, timeout] = request;
-  auto* const own = dynamic_cast<GroupsImpl*>(&groups);
-  if (own == nullptr) return groups.join(group, member, timeout, std::move(done));
-  own->join_as({.token_name = token_name}, group, member, timeout, std::move(done));
-}
-
-void serve_lease(Groups& groups, const lease::Call& call, const LeaseCaller& caller,
-                 Duration timeout, const Groups::Callback<election::Position>& done) {
-  ServedCall(groups, call, caller, timeout).start(done);
-}
-
-void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
-                  lease::OnAnswers done) {
+void serve_leases(const MemberGroups& groups, const lease::Batch& batch,
+                  const lease_server::Caller& caller, lease::OnAnswers done) {
   struct Gathering {
     lease::Answers answers;
     std::atomic<std::size_t> missing;
     lease::OnAnswers done;
-    ListedShards shards = {};
+    lease_server::ListedShards shards = {};
   };
   const std::size_t count = batch.calls.size();
   if (count == 0) return done({});
@@ -226,39 +109,25 @@ void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& 
   }
 }
 
-Subscription follow_position(Groups& groups, const std::string& group, const std::string& id,
-                             lease::Backend::OnNews on_news) {
-  auto* const member = dynamic_cast<GroupsImpl*>(&groups);
-  if (member == nullptr) {
-    Subscription views =
-        groups.on_change_of(group, [on_news](const auto&) { on_news(election::Position()); });
-    on_news(election::Position());
-    return views;
-  }
-  const auto slot =
-      std::make_shared<io::CallbackSlot<const election::Position&>>(std::move(on_news));
-  const auto follower = std::make_shared<PositionFollower>(
-      PositionFollower{election::PositionFilter(registry::MemberName{group, id}), slot});
-  Subscription views = member->loop().board().positions.subscribe(
-      group, id, [follower, loop = &member->loop()] { follower->report(*loop); });
-  run_caught_up(member->shared_loop(), consensus::topic_of(group),
-                Groups::Callback<void>([slot](const auto& begun) {
-                  if (!begun) slot->call(election::Position());
-                }),
-                [follower](const AgreementLoop& loop, const auto& answer) {
-                  follower->report(loop);
-                  answer(std::expected<void, Error>());
-                });
-  return Subscription(std::make_shared<std::pair<Subscription, std::shared_ptr<void>>>(
-      std::move(views), io::end_on_release(slot)));
+void serve_hold(const MemberGroups& groups, lease_server::HoldCall call,
+                std::optional<member::ProcessName> process,
+                std::shared_ptr<const HoldCaller> caller, OnHoldAnswer done) {
+  const auto served = std::make_shared<ServedHold>(groups, std::move(call));
+  served->process = std::move(process);
+  served->until = io::current_instant() + caller->timeout;
+  served->caller = std::move(caller);
+  served->done = std::move(done);
+  served->start();
 }
 
-void add_witness(Groups& groups, const WitnessedRequest& request,
+void add_witness(const MemberGroups& groups, const lease_server::WitnessedRequest& request,
                  std::shared_ptr<std::vector<io::UniqueFd>> descriptors,
                  Groups::Callback<void> done) {
-  auto* const member = dynamic_cast<GroupsImpl*>(&groups);
-  if (member) return member->add_witness(request, std::move(descriptors), std::move(done));
-  done(std::unexpected(Error{ErrorCode::not_allowed, "this member cannot watch processes"}));
+  const auto add = [request, sent = std::move(descriptors)](AgreementLoop& loop,
+                                                            const auto& answer) {
+    answer(loop.witness().tethers().add(request, std::move(*sent)));
+  };
+  run(groups.shared_loop(), std::move(done), add, Priority::urgent);
 }
 
 }  // namespace rollcall::runtime

@@ -4,56 +4,41 @@
 
 #include <functional>
 #include <memory>
-#include <string>
+#include <optional>
 #include <vector>
 
 #include "client/lease/backend.hpp"
-#include "embedded/runtime/agreement/tether_witness.hpp"
-#include "rollcall/groups.hpp"
+#include "embedded/lease_server/hold_call.hpp"
+#include "embedded/lease_server/served_call.hpp"
+#include "embedded/runtime/embedding/bell.hpp"
+#include "embedded/runtime/embedding/member_groups.hpp"
+#include "protocol/member/log/witness_rules.hpp"
 #include "system/io/process/unique_fd.hpp"
 
-/// A member's side of elections, for its own candidates and for those of the HTTP API.
+/// Takes the calls of candidates and holds to the agreement's thread, where lease_server decides.
 /// Threads: as for Groups.
 namespace rollcall::runtime {
 
-/// The process that a batch comes from.
-struct LeaseCaller {
-  /// Another process, by the id that add_witness() was given.
-  WitnessedRequest request = {};
-  /// Or the member's own process.
-  bool is_self = false;
-  /// See registry::Origin.
-  std::string token_name = {};
-  /// If set, it gets the outcome of each release, hand-over, drain and change of meta.
-  std::function<void(election::Action, const LeaseHolder&,
-                     const std::expected<GroupOutcome, Error>&)>
-      on_given_up = {};
-};
-
-/// The arguments of Groups::join(), and the name of the client's API token.
-struct JoinRequest {
-  const std::string& group;
-  const GroupMemberSpec& member;
-  const std::string& token_name;
-  Groups::Timeout timeout;
-};
-void join_as(Groups& groups, const JoinRequest& request, Groups::Callback<GroupOutcome> done);
-
-/// If a release fails, the member keeps trying by itself, because its caller may exit.
-void serve_lease(Groups& groups, const lease::Call& call, const LeaseCaller& caller,
-                 Duration timeout, const Groups::Callback<election::Position>& done);
 /// Serves all calls at the same time.
-void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
-                  lease::OnAnswers done);
+void serve_leases(const MemberGroups& groups, const lease::Batch& batch,
+                  const lease_server::Caller& caller, lease::OnAnswers done);
 
-/// Reports the position of an id in a group: now, and whenever that is election::is_news(). Its
-/// view is 0 while the member cannot tell. A program's own implementation of Groups reports every
-/// view.
-[[nodiscard]] Subscription follow_position(Groups& groups, const std::string& group,
-                                           const std::string& id, lease::Backend::OnNews on_news);
+/// What the holds of one request share.
+struct HoldCaller {
+  lease_server::Caller caller = {};
+  /// For each call, with all its steps.
+  Duration timeout{};
+  std::weak_ptr<Bell> bell = {};
+};
+
+/// With `process`, the member ends the lease as soon as that process ends, if it can see it.
+void serve_hold(const MemberGroups& groups, lease_server::HoldCall call,
+                std::optional<member::ProcessName> process,
+                std::shared_ptr<const HoldCaller> caller,
+                std::function<void(election::HoldAnswer)> done);
 
 /// See TetherWitness::add().
-void add_witness(Groups& groups, const WitnessedRequest& request,
+void add_witness(const MemberGroups& groups, const lease_server::WitnessedRequest& request,
                  std::shared_ptr<std::vector<io::UniqueFd>> descriptors,
                  Groups::Callback<void> done);
 

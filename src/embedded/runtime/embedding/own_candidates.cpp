@@ -15,14 +15,13 @@ namespace {
 /// Runs the candidates of a member in this process.
 class OwnCandidates final : public lease::Backend {
  public:
-  /// `owner` keeps `groups` alive, or is null if the program does that.
-  OwnCandidates(Groups& groups, std::unique_ptr<Groups> owner)
-      : owner_(std::move(owner)),
-        groups_(groups) {}
+  explicit OwnCandidates(std::shared_ptr<runtime::AgreementLoop> agreement)
+      : groups_(std::move(agreement), [] { return false; }) {}
   ~OwnCandidates() override { loop_->stop(); }
 
-  static std::shared_ptr<lease::Scheduler> start(Groups& groups, std::unique_ptr<Groups> owner) {
-    const auto self = io::owned_by_this_process(new OwnCandidates(groups, std::move(owner)));
+  static std::shared_ptr<lease::Scheduler> start(
+      std::shared_ptr<runtime::AgreementLoop> agreement) {
+    const auto self = io::owned_by_this_process(new OwnCandidates(std::move(agreement)));
     return {self, &self->scheduler_};
   }
 
@@ -39,17 +38,15 @@ class OwnCandidates final : public lease::Backend {
   }
 
   Subscription follow(const std::string& group, const std::string& id, OnNews on_news) override {
-    return runtime::follow_position(groups_, group, id,
-                                    [this, on_news](const election::Position& news) {
-                                      loop_->post([on_news, news] { on_news(news); });
-                                    });
+    return groups_.on_position(group, id, [this, on_news](const election::Position& news) {
+      loop_->post([on_news, news] { on_news(news); });
+    });
   }
 
   [[nodiscard]] std::size_t calls_max() const override { return 256; }
 
  private:
-  std::unique_ptr<Groups> owner_;
-  Groups& groups_;
+  runtime::GroupsImpl groups_;
   std::shared_ptr<io::EventLoop> loop_ = std::make_shared<io::EventLoop>("rollcall-lead");
   io::CallbackPool pool_{*loop_};
   lease::Scheduler scheduler_{*loop_, pool_, *this};
@@ -60,17 +57,18 @@ class OwnCandidates final : public lease::Backend {
 std::expected<std::shared_ptr<lease::Scheduler>, Error> runtime::GroupsImpl::scheduler() {
   if (fork_.is_inherited()) return std::unexpected(forked_error());
   const std::scoped_lock lock(scheduler_mutex_);
-  if (scheduler_) return scheduler_;
-  auto owner = std::make_unique<GroupsImpl>(loop_, [] { return false; });
-  Groups& groups = *owner;
-  return scheduler_ = OwnCandidates::start(groups, std::move(owner));
+  if (!scheduler_) scheduler_ = OwnCandidates::start(loop_);
+  return scheduler_;
 }
 
 std::expected<Candidate, Error> Candidate::create(Groups& groups, const CandidateOptions& options,
                                                   OnChange on_change) {
   return io::or_error([&]() -> std::expected<Candidate, Error> {
     auto* const member = dynamic_cast<runtime::GroupsImpl*>(&groups);
-    const auto scheduler = member ? member->scheduler() : OwnCandidates::start(groups, nullptr);
+    if (member == nullptr) {
+      return std::unexpected(invalid_option("groups", "allowed: the result of Agent::groups()"));
+    }
+    const auto scheduler = member->scheduler();
     if (!scheduler) return std::unexpected(scheduler.error());
     return lease::Scheduler::stand(*scheduler, options, std::move(on_change));
   });

@@ -5,10 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "embedded/lease_server/refusal_texts.hpp"
 #include "embedded/runtime/embedding/groups_copies.hpp"
-#include "embedded/runtime/embedding/groups_impl.hpp"
 #include "embedded/runtime/embedding/groups_requests.hpp"
-#include "protocol/registry/limits.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -19,54 +18,6 @@ static_assert(static_cast<int>(ShardMap::WorkerState::draining) ==
                   static_cast<int>(registry::WorkerState::draining) &&
               static_cast<int>(ShardMap::WorkerState::condemned) ==
                   static_cast<int>(registry::WorkerState::condemned));
-
-Error no_shards_error(const std::string& group) {
-  return {ErrorCode::not_allowed, "the group '" + group + "' has no shards", "group"};
-}
-
-/// Null, and answered, for another implementation of Groups.
-template <class T>
-std::shared_ptr<AgreementLoop> loop_or_refuse(const Groups& groups,
-                                              const Groups::Callback<T>& done) {
-  if (const auto* const own = dynamic_cast<const GroupsImpl*>(&groups)) return own->shared_loop();
-  done(std::unexpected(Error{ErrorCode::not_allowed, "this member keeps no shards"}));
-  return nullptr;
-}
-
-/// On the agreement's thread.
-void submit_for_worker(AgreementLoop& loop, const LeaseHolder& worker,
-                       const registry::Action& action, Duration timeout,
-                       const Groups::Callback<GroupOutcome>& answer) {
-  loop.submit(action, timeout, [&loop, worker, answer](const auto& result) {
-    if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
-    if (result->status == registry::Status::other_terms) {
-      return answer(std::unexpected(no_shards_error(worker.group)));
-    }
-    if (result->status == registry::Status::no_such_member) {
-      return answer(std::unexpected(
-          Error{ErrorCode::unknown_member,
-                "the group '" + worker.group + "' has no worker '" + worker.id + "'", "id"}));
-    }
-    answer(to_outcome(*result, worker.group, worker.id, loop.registry()));
-  });
-}
-
-void post_for_worker(const std::shared_ptr<AgreementLoop>& shared, const LeaseHolder& worker,
-                     registry::Action action, Duration timeout,
-                     Groups::Callback<GroupOutcome> done) {
-  if (auto checked = check_client(worker.group, worker.id); !checked) {
-    return done(std::unexpected(std::move(checked).error()));
-  }
-  const auto submit = [worker, action = std::move(action), timeout](AgreementLoop& loop,
-                                                                    const auto& answer) {
-    submit_for_worker(loop, worker, action, timeout, answer);
-  };
-  run<Priority::urgent>(shared, std::move(done), submit);
-}
-
-registry::SetWorker state_command(const LeaseHolder& worker, ShardMap::WorkerState state) {
-  return {{worker.group, worker.id, worker.incarnation}, static_cast<registry::WorkerState>(state)};
-}
 
 Duration stuck_time(const AgreementLoop& loop, const registry::Group& group, std::uint64_t worker) {
   const Instant since = loop.agreement().stuck_since(group.name(), worker);
@@ -117,31 +68,8 @@ ShardSummary summarise_shards(const registry::Group& group, const AgreementLoop&
 
 }  // namespace
 
-void ShardService::release(const std::string& group, const std::string& id,
-                           const std::vector<HeldShard>& shards,
-                           Groups::Callback<GroupOutcome> done) const {
-  const auto loop = loop_or_refuse(groups_, done);
-  if (!loop) return;
-  if (shards.size() > registry::shards_per_group_max) {
-    return done(std::unexpected(invalid_option(
-        "shards", "found " + std::to_string(shards.size()) + "; allowed: at most 4096")));
-  }
-  registry::ReleaseShards command{.group = group, .id = id, .grants = {}};
-  for (const HeldShard& one : shards) command.grants.push_back({one.shard, one.token});
-  post_for_worker(loop, {group, id}, std::move(command), timeout_, std::move(done));
-}
-
-void ShardService::set_state(const LeaseHolder& worker, ShardMap::WorkerState state,
-                             Groups::Callback<GroupOutcome> done) const {
-  const auto loop = loop_or_refuse(groups_, done);
-  if (!loop) return;
-  post_for_worker(loop, worker, state_command(worker, state), timeout_, std::move(done));
-}
-
 void ShardService::map(const std::string& group, Consistency consistency, IfNone if_none,
                        Groups::Callback<ShardMap> done) const {
-  const auto shared = loop_or_refuse(groups_, done);
-  if (!shared) return;
   const auto copy = [group, consistency, if_none](AgreementLoop& loop, const auto& answer) {
     const registry::Group* const found = loop.registry().find(group);
     const bool is_none = found == nullptr || found->terms().shards == 0;
@@ -151,7 +79,7 @@ void ShardService::map(const std::string& group, Consistency consistency, IfNone
     }
     if (is_none && if_none == IfNone::refuse) {
       return answer(std::unexpected(found == nullptr ? missing_group(loop, group, consistency)
-                                                     : no_shards_error(group)));
+                                                     : lease_server::no_shards_error(group)));
     }
     ShardMap result{.group = group,
                     .view = found == nullptr ? 0 : found->number(),
@@ -159,12 +87,11 @@ void ShardService::map(const std::string& group, Consistency consistency, IfNone
     if (found != nullptr) fill_shard_map(result, *found, loop);
     answer(std::move(result));
   };
-  run_read(shared, {consistency, timeout_, subject_of(group)}, std::move(done), copy);
+  run_read(groups_.shared_loop(), {consistency, timeout_, subject_of(group)}, std::move(done),
+           copy);
 }
 
 void ShardService::summaries(Groups::Callback<std::vector<ShardSummary>> done) const {
-  const auto shared = loop_or_refuse(groups_, done);
-  if (!shared) return;
   const auto copy = [](AgreementLoop& loop, const auto& answer) {
     std::vector<ShardSummary> list;
     for (const std::string_view name : loop.registry().sharded_groups()) {
@@ -172,7 +99,8 @@ void ShardService::summaries(Groups::Callback<std::vector<ShardSummary>> done) c
     }
     answer(std::move(list));
   };
-  run_read(shared, {Consistency::local, timeout_, cluster_subject}, std::move(done), copy);
+  run_read(groups_.shared_loop(), {Consistency::local, timeout_, cluster_subject}, std::move(done),
+           copy);
 }
 
 }  // namespace rollcall::runtime

@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "embedded/runtime/embedding/member_groups.hpp"
 #include "rollcall/groups.hpp"
 #include "rollcall/shards.hpp"
 
-/// A member's side of groups with shards, apart from the leases of their workers.
+/// Reads the shard maps of a member.
 ///
-/// Errors:  as for Groups. not_allowed, if the group has no shards, or if `groups` is a program's
-///          own implementation.
+/// Errors:  as for Groups. not_allowed, if the group has no shards.
 /// Threads: as for Groups.
 namespace rollcall::runtime {
 
@@ -34,14 +34,9 @@ struct ShardSummary {
 
 class ShardService {
  public:
-  ShardService(Groups& groups, Groups::Timeout timeout) : groups_(groups), timeout_(timeout) {}
-
-  /// Grants that the worker does not have are skipped.
-  void release(const std::string& group, const std::string& id,
-               const std::vector<HeldShard>& shards, Groups::Callback<GroupOutcome> done) const;
-  /// `state` is draining, or active to end a drain.
-  void set_state(const LeaseHolder& worker, ShardMap::WorkerState state,
-                 Groups::Callback<GroupOutcome> done) const;
+  ShardService(const MemberGroups& groups, Groups::Timeout timeout)
+      : groups_(groups),
+        timeout_(timeout) {}
 
   enum class IfNone : std::uint8_t { refuse, empty_map };
   void map(const std::string& group, Consistency consistency, IfNone if_none,
@@ -51,7 +46,7 @@ class ShardService {
   void summaries(Groups::Callback<std::vector<ShardSummary>> done) const;
 
  private:
-  Groups& groups_;
+  const MemberGroups& groups_;
   Groups::Timeout timeout_;
 };
 

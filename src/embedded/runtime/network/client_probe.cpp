@@ -44,7 +44,7 @@ const std::expected<std::shared_ptr<io::TlsContext>, io::TlsProblem>& shared_tls
   return made;
 }
 
-io::TlsTerms terms_for(const ClientTarget& target) {
+io::TlsTerms terms_for(const member::ClientTarget& target) {
   return {.certificate = target.tls == schema::ClientTls::verified
                              ? io::TlsTerms::Certificate::verified
                              : io::TlsTerms::Certificate::unverified,
@@ -58,7 +58,7 @@ std::string broken_off(const error_code& error) {
 
 class Probe final : public ClientProbe, public std::enable_shared_from_this<Probe> {
  public:
-  Probe(asio::io_context& io, ClientTarget target, Done done)
+  Probe(asio::io_context& io, member::ClientTarget target, Done done)
       : socket_(io),
         timer_(io),
         target_(std::move(target)),
@@ -197,7 +197,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
 
   tcp::socket socket_;
   asio::steady_timer timer_;
-  ClientTarget target_;
+  member::ClientTarget target_;
   std::vector<tcp::endpoint> endpoints_;
   std::unique_ptr<io::ByteStream> stream_;
   std::unique_ptr<ClientQuestion> question_;
@@ -213,8 +213,8 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
 }  // namespace
 
 std::shared_ptr<ClientProbe> ClientProbe::start(asio::io_context& io, Resolver& resolver,
-                                                const ClientTarget& target, Duration timeout,
-                                                Done done) {
+                                                const member::ClientTarget& target,
+                                                Duration timeout, Done done) {
   auto probe = std::make_shared<Probe>(io, target, std::move(done));
   probe->begin(resolver, timeout);
   return probe;

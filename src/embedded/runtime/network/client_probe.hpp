@@ -9,8 +9,8 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/time.hpp"
-#include "embedded/runtime/network/client_target.hpp"
 #include "embedded/runtime/network/resolver.hpp"
+#include "protocol/member/services/client_target.hpp"
 
 namespace rollcall::runtime {
 
@@ -46,7 +46,7 @@ class ClientProbe {
   virtual void cancel() = 0;
 
   static std::shared_ptr<ClientProbe> start(boost::asio::io_context& io, Resolver& resolver,
-                                            const ClientTarget& target, Duration timeout,
+                                            const member::ClientTarget& target, Duration timeout,
                                             Done done);
 };
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "embedded/runtime/network/client_target.hpp"
+#include "protocol/member/services/client_target.hpp"
 
 namespace rollcall::runtime {
 
@@ -34,8 +34,8 @@ class ClientQuestion {
 };
 
 /// Well with the status that the target names.
-std::unique_ptr<ClientQuestion> make_http_question(const ClientTarget& target);
+std::unique_ptr<ClientQuestion> make_http_question(const member::ClientTarget& target);
 /// grpc.health.v1.Health/Check: well where the service is serving.
-std::unique_ptr<ClientQuestion> make_grpc_question(const ClientTarget& target);
+std::unique_ptr<ClientQuestion> make_grpc_question(const member::ClientTarget& target);
 
 }  // namespace rollcall::runtime

@@ -11,8 +11,8 @@ using namespace std::string_literals;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-ClientTarget target(const std::string& url) {
-  return parse_target({.kind = registry::CheckKind::http, .target = url}).value();
+member::ClientTarget target(const std::string& url) {
+  return member::parse_target({.kind = registry::CheckKind::http, .target = url}).value();
 }
 
 /// "well: status 200", or "nothing yet".
@@ -132,9 +132,9 @@ TEST(HttpCheck, JudgesTheStatusLineAlone) {
 }
 
 TEST(HttpCheck, GoesToAnAddressThatIsAUrl) {
-  EXPECT_EQ(with_host("http:///", "https://10.0.0.7:9021"), "https://10.0.0.7:9021");
-  EXPECT_EQ(with_host("http:///up", "http://10.0.0.7:9021/"), "http://10.0.0.7:9021/up");
-  EXPECT_EQ(with_host("", "http://10.0.0.7:9021"), "10.0.0.7:9021");
+  EXPECT_EQ(member::with_host("http:///", "https://10.0.0.7:9021"), "https://10.0.0.7:9021");
+  EXPECT_EQ(member::with_host("http:///up", "http://10.0.0.7:9021/"), "http://10.0.0.7:9021/up");
+  EXPECT_EQ(member::with_host("", "http://10.0.0.7:9021"), "10.0.0.7:9021");
 }
 
 }  // namespace

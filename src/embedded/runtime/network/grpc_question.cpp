@@ -64,7 +64,7 @@ struct EndSession {
 
 class GrpcQuestion final : public ClientQuestion {
  public:
-  explicit GrpcQuestion(const ClientTarget& target)
+  explicit GrpcQuestion(const member::ClientTarget& target)
       : service_(target.path),
         request_(request_for(target.path)) {
     begin_session();
@@ -173,7 +173,7 @@ class GrpcQuestion final : public ClientQuestion {
 
 }  // namespace
 
-std::unique_ptr<ClientQuestion> make_grpc_question(const ClientTarget& target) {
+std::unique_ptr<ClientQuestion> make_grpc_question(const member::ClientTarget& target) {
   return std::make_unique<GrpcQuestion>(target);
 }
 

@@ -49,7 +49,7 @@ class HealthChecks {
     Subject subject{};
     GroupCheck check;
     /// Not used for a command.
-    ClientTarget target;
+    member::ClientTarget target;
     OnHealth on_health;
     /// Whether it was found critical before.
     bool has_failed = false;

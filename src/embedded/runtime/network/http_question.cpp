@@ -12,7 +12,7 @@ namespace rollcall::runtime {
 namespace {
 
 /// The check's own headers replace the usual ones.
-std::string request_for(const ClientTarget& target) {
+std::string request_for(const member::ClientTarget& target) {
   const std::string method = target.method.empty() ? "GET" : target.method;
   std::vector<std::pair<std::string, std::string>> headers = {{"Host", target.host},
                                                               {"User-Agent", "rollcall"},
@@ -35,7 +35,7 @@ std::string request_for(const ClientTarget& target) {
 
 class HttpQuestion final : public ClientQuestion {
  public:
-  explicit HttpQuestion(const ClientTarget& target)
+  explicit HttpQuestion(const member::ClientTarget& target)
       : request_(request_for(target)),
         expected_(target.status) {}
 
@@ -82,7 +82,7 @@ class HttpQuestion final : public ClientQuestion {
 
 }  // namespace
 
-std::unique_ptr<ClientQuestion> make_http_question(const ClientTarget& target) {
+std::unique_ptr<ClientQuestion> make_http_question(const member::ClientTarget& target) {
   return std::make_unique<HttpQuestion>(target);
 }
 

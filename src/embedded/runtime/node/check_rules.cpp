@@ -111,16 +111,16 @@ std::optional<Error> problem_with_check(const GroupCheck& check, Duration ttl, b
   if (ttl > Duration::zero()) {
     return invalid_option("ttl", "it cannot be combined with a check; give only one of them");
   }
-  if (names_host(plain.target) || has_port) return std::nullopt;
+  if (member::names_host(plain.target) || has_port) return std::nullopt;
   return invalid_option("check.target",
                         "there is nothing to check: give a target, or a port for the service");
 }
 
-std::optional<ClientTarget> target_of(GroupCheck check, const HostPort& service) {
-  if (check.type == CheckType::command) return ClientTarget();
+std::optional<member::ClientTarget> target_of(GroupCheck check, const HostPort& service) {
+  if (check.type == CheckType::command) return member::ClientTarget();
   normalize_target(check);
   const auto checked = checked_service_check(check, to_text(service), {});
-  auto target = checked ? parse_target(*checked) : std::nullopt;
+  auto target = checked ? member::parse_target(*checked) : std::nullopt;
   if (!target) return std::nullopt;
   target->status = check.status;
   target->method = std::move(check.method);

@@ -6,7 +6,7 @@
 
 #include "base/address.hpp"
 #include "base/time.hpp"
-#include "embedded/runtime/network/client_target.hpp"
+#include "protocol/member/services/client_target.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/health_check.hpp"
 
@@ -17,6 +17,6 @@ namespace rollcall::runtime {
 std::optional<Error> problem_with_check(const GroupCheck& check, Duration ttl, bool has_port);
 
 /// Where a valid check goes; `service` is the address of what it checks.
-std::optional<ClientTarget> target_of(GroupCheck check, const HostPort& service);
+std::optional<member::ClientTarget> target_of(GroupCheck check, const HostPort& service);
 
 }  // namespace rollcall::runtime

@@ -17,7 +17,7 @@ TEST(CheckRules, ARequestHasTheMethodHeadersAndPasswordOfItsCheck) {
                          .headers = {{"host", "shop.example.com"}},
                          .body = "{}"};
   ASSERT_FALSE(problem_with_check(check, {}, false));
-  const ClientTarget target = target_of(check, {"10.0.0.7", 80}).value();
+  const member::ClientTarget target = target_of(check, {"10.0.0.7", 80}).value();
   EXPECT_EQ(to_text(target.host_port), "127.0.0.1:8080");
   EXPECT_EQ(make_http_question(target)->words(),
             "POST /up HTTP/1.1\r\nUser-Agent: rollcall\r\nAccept: */*\r\nConnection: "

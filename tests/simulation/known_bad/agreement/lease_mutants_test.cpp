@@ -12,6 +12,7 @@
 #include "../../switch_swarm_test.hpp"
 #include "../../unruly_programs_test.hpp"
 #include "client/election/mutants.hpp"
+#include "embedded/lease_server/mutants.hpp"
 #include "protocol/consensus/mutants.hpp"
 #include "protocol/consensus/raft/mutants.hpp"
 #include "protocol/member/mutants.hpp"
@@ -67,8 +68,8 @@ TEST(BadSwitches, AreObjectedTo) {
 }
 
 TEST(BadHolds, AreObjectedTo) {
-  using enum election::HoldMutant;
-  static_assert(mutant_count<election::HoldMutant> == 5);
+  using enum lease_server::HoldMutant;
+  static_assert(mutant_count<lease_server::HoldMutant> == 5);
   expect_objection(ignores_refusal, run_hold_swarm);
   expect_objection(shows_old_view, hold_at_agent_behind, "an answer takes a grant back");
   expect_objection(picks_token_again, run_hold_swarm, "an answer takes a grant back");

@@ -1,40 +1,13 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "client/election/agent_side.hpp"
+#include "embedded/lease_server/position_news.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "client/election/position.hpp"
+#include "embedded/lease_server/position.hpp"
 
-namespace rollcall::election {
-
-Position position_after(Action action, const registry::Registry* copy,
-                        const registry::MemberName& name) {
-  if (copy == nullptr) return {};
-  // A waiter that gives up tells its program who holds the lock.
-  if (action == Action::release) return position_in(*copy, {.group = name.group, .id = {}});
-  return name.incarnation == 0 ? Position() : position_in(*copy, name);
-}
-
-Renewal::Renewal(registry::MemberName asked, const registry::Registry* copy)
-    : name_(std::move(asked)) {
-  if (name_.incarnation != 0 || copy == nullptr) return;
-  const registry::Member* const member = copy->find_member(name_);
-  is_guess_ = member != nullptr;
-  if (is_guess_) name_.incarnation = member->since;
-}
-
-bool Renewal::on_answer(registry::Heartbeat answer) {
-  if (!is_guess_ || answer != registry::Heartbeat::no_such_lease) return false;
-  is_guess_ = false;
-  name_.incarnation = 0;
-  return true;
-}
-
-bool is_release_repeated(ErrorCode failure) {
-  return failure == ErrorCode::no_quorum || failure == ErrorCode::timeout;
-}
+namespace rollcall::lease_server {
 
 std::optional<std::vector<std::string_view>> concerned_ids(const registry::ViewDelta& change,
                                                            const registry::Group* group) {
@@ -71,4 +44,4 @@ bool ToldPosition::is_outdated(const registry::Registry* copy) const {
   return copy->has_ended(name_) || is_news(told_, position_in(*copy, name_));
 }
 
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

@@ -4,13 +4,13 @@
 
 #include <string_view>
 
-#include "client/election/messages.hpp"
+#include "embedded/lease_server/messages.hpp"
 #include "protocol/registry/registry.hpp"
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 
-/// The agent's side of an election: the position of a member in its copy of the registry. Empty if
-/// `name` has an incarnation that the copy does not have.
+/// The position of a member in the agent's copy of the registry. Empty if `name` has an incarnation
+/// that the copy does not have.
 Position position_in(const registry::Registry& registry, const registry::MemberName& name);
 
 /// Whether a candidate would learn anything from `after`. Changes of other members do not count, so
@@ -21,4 +21,4 @@ bool is_news(const Position& before, const Position& after);
 Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,
                    std::string_view claim);
 
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

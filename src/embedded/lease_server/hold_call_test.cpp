@@ -1,14 +1,14 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "client/election/hold_call.hpp"
+#include "embedded/lease_server/hold_call.hpp"
 
 #include <gtest/gtest.h>
 
 #include "base/samples.hpp"
-#include "client/election/agent_side.hpp"
+#include "embedded/lease_server/position_news.hpp"
 
 /// The paths that a running cluster seldom takes. tests/simulation/hold_test.cpp has the others.
-namespace rollcall::election {
+namespace rollcall::lease_server {
 namespace {
 
 using namespace std::chrono_literals;
@@ -203,4 +203,4 @@ TEST_F(HoldCallTest, TheBellRingsForAnEntryThatTheCopyHasNeverShown) {
 }
 
 }  // namespace
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

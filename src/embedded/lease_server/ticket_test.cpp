@@ -1,12 +1,12 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "client/election/ticket.hpp"
+#include "embedded/lease_server/ticket.hpp"
 
 #include <gtest/gtest.h>
 
 #include "base/samples.hpp"
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 namespace {
 
 using namespace std::chrono_literals;
@@ -44,4 +44,4 @@ TEST(Ticket, NeedsAnIncarnationAndAPossibleTtl) {
 }
 
 }  // namespace
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

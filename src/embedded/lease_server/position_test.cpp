@@ -1,10 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "client/election/position.hpp"
+#include "embedded/lease_server/position.hpp"
 
 #include <gtest/gtest.h>
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 namespace {
 
 class PositionTest : public testing::Test {
@@ -74,4 +74,4 @@ TEST_F(PositionTest, ShowsARecoveryAndStillKnowsTheCreator) {
 }
 
 }  // namespace
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

@@ -12,7 +12,7 @@
 #include "protocol/registry/types.hpp"
 #include "rollcall/health_check.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::member {
 
 /// Where and how a client is asked whether it is well.
 struct ClientTarget {
@@ -47,4 +47,4 @@ bool names_host(std::string_view target);
 /// With that address in the place where the host is missing.
 std::string with_host(std::string target, const std::string& address);
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::member

@@ -9,7 +9,7 @@
 
 #include "base/time.hpp"
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 
 /// What a hold has been told so far. Its client carries this from one agent to the next, so no
 /// agent has to remember anything.
@@ -34,4 +34,4 @@ std::string ticket_text(const Ticket& ticket, std::string_view group, std::strin
 std::optional<Ticket> parse_ticket(std::string_view text, std::string_view group,
                                    std::string_view id);
 
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

@@ -1,17 +1,17 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "client/election/hold_call.hpp"
+#include "embedded/lease_server/hold_call.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
-#include "client/election/mutants.hpp"
-#include "client/election/position.hpp"
+#include "embedded/lease_server/mutants.hpp"
+#include "embedded/lease_server/position.hpp"
 #include "protocol/registry/limits.hpp"
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 namespace {
 
 std::unexpected<Error> invalid_hold(std::string field, std::string message) {
@@ -259,4 +259,4 @@ HoldEnd HoldCall::ending(HoldEnd::Reason reason, const std::string& what) const 
   return {reason, request_.member.id + what};
 }
 
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

@@ -6,12 +6,11 @@
 #include <optional>
 #include <variant>
 
-#include "client/election/calls.hpp"
-#include "client/election/hold_messages.hpp"
-#include "client/election/ticket.hpp"
+#include "embedded/lease_server/messages.hpp"
+#include "embedded/lease_server/ticket.hpp"
 #include "protocol/registry/registry.hpp"
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 
 /// An agent's side of one call of a hold. It turns the call into joins, renewals, reads and
 /// releases, and makes the answer. It does no I/O, reads no clock, and ends with that answer.
@@ -76,4 +75,4 @@ class HoldCall {
   bool is_watched_ = false;
 };
 
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

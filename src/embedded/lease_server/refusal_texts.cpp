@@ -1,13 +1,12 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "embedded/runtime/agreement/refusal_texts.hpp"
+#include "embedded/lease_server/refusal_texts.hpp"
 
 #include <utility>
 
-#include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "protocol/registry/limits.hpp"
 
-namespace rollcall::runtime {
+namespace rollcall::lease_server {
 namespace {
 
 Error refused_in_group(std::string message) {
@@ -83,6 +82,21 @@ std::string drained_text(const std::string& group, const std::string& id) {
          "; it must stop its work and leave, and can then join again";
 }
 
+Error unknown_group(const std::string& group) {
+  return {ErrorCode::unknown_member,
+          "there is no group '" + group + "'; a group is created when its first member joins",
+          "group"};
+}
+
+Error unknown_client(const std::string& group, const std::string& id) {
+  return {ErrorCode::unknown_member,
+          "the group '" + group + "' has no member '" + id + "'; it must join first", "id"};
+}
+
+Error no_shards_error(const std::string& group) {
+  return {ErrorCode::not_allowed, "the group '" + group + "' has no shards", "group"};
+}
+
 Error refusal_error(registry::Status status, const std::string& group, const std::string& id,
                     const registry::Group* found) {
   using registry::Status;
@@ -146,4 +160,4 @@ Error refusal_error(registry::Status status, const std::string& group, const std
   return unknown_client(group, id);
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::lease_server

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "client/election/ticket.hpp"
+#include "embedded/lease_server/ticket.hpp"
 
 #include <array>
 #include <charconv>
@@ -8,7 +8,7 @@
 #include "base/ids.hpp"
 #include "protocol/registry/limits.hpp"
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 namespace {
 
 constexpr std::string_view ticket_format = "t1";
@@ -53,4 +53,4 @@ std::optional<Ticket> parse_ticket(std::string_view text, std::string_view group
   return ticket;
 }
 
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

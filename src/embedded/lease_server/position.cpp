@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "client/election/position.hpp"
+#include "embedded/lease_server/position.hpp"
 
-namespace rollcall::election {
+namespace rollcall::lease_server {
 
 Position position_in(const registry::Registry& registry, const registry::MemberName& name) {
   const registry::Group* const group = registry.find(name.group);
@@ -43,4 +43,4 @@ Creator creator_in(const registry::Registry& registry, const registry::MemberNam
   return stored == claim ? Creator::self : Creator::other;
 }
 
-}  // namespace rollcall::election
+}  // namespace rollcall::lease_server

@@ -1,12 +1,12 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "embedded/runtime/network/client_target.hpp"
+#include "protocol/member/services/client_target.hpp"
 
 #include <algorithm>
 #include <array>
 #include <string_view>
 
-namespace rollcall::runtime {
+namespace rollcall::member {
 namespace {
 
 std::optional<HostPort> parse_host(std::string_view text,
@@ -81,4 +81,4 @@ std::string with_host(std::string target, const std::string& address) {
                        address.substr(begin, address.find('/', begin) - begin));
 }
 
-}  // namespace rollcall::runtime
+}  // namespace rollcall::member
