@@ -87,7 +87,7 @@ if(ROLLCALL_PROGRAMS)
                 LINKS rollcall_yaml rollcall_log nlohmann_json::nlohmann_json CLI11::CLI11
                       Boost::headers ${rollcall_re2} ${rollcall_zlib})
   # It compiles Boost.JSON, which should not be repeated for a change in a neighbour.
-  set_source_files_properties(src/daemon/agent/api/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  set_source_files_properties(src/daemon/agent/api/routing/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   rollcall_embed(rollcall_agent daemon/agent/files/dashboard_files "${PROJECT_SOURCE_DIR}/web/dist"
                  index.html app.js app.css)
   rollcall_embed(rollcall_agent daemon/agent/files/unit_files "${PROJECT_SOURCE_DIR}/deploy/systemd"

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/report/output.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 
 namespace rollcall::cli::report {
 namespace {

@@ -11,6 +11,7 @@
 #include "base/time.hpp"
 #include "protocol/consensus/coordinator/agreement.hpp"
 #include "protocol/consensus/reason.hpp"
+#include "protocol/consensus/topic.hpp"
 #include "protocol/member/log/witness_rules.hpp"
 #include "protocol/registry/registry.hpp"
 #include "rollcall/error.hpp"

@@ -102,9 +102,12 @@ class Admission {
     switch (work) {
       case Work::renewal:
       case Work::release:
+      case Work::health_report:
+      case Work::witness:
       case Work::write:
         return std::size_t{512} << 10U;
       case Work::shard_map:
+      case Work::confirmed_shard_map:
         return 32 * request_weight;
       case Work::listing:
       case Work::confirmed_listing:

@@ -289,7 +289,9 @@ void Connection::dispatch() {
   only_reads_ = !request_.changes_something();
   request_.listener = listener_;
   request_.peer = peer_;
-  request_.descriptors.reset();  // of a request that was refused
+  // These two are of a request that was refused.
+  request_.descriptors.reset();
+  request_.parsed_body.reset();
   if (!descriptors_.empty()) {
     request_.descriptors =
         std::make_shared<decltype(descriptors_)>(std::exchange(descriptors_, {}));

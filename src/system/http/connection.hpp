@@ -32,7 +32,7 @@ class Connection;
 class ConnectionHost {
  public:
   /// A request has been read. Now or later, the host calls proceed() or delivers a refusal.
-  virtual void on_arrival(Connection& connection, const Request& request) = 0;
+  virtual void on_arrival(Connection& connection, Request& request) = 0;
   virtual void on_request(Connection& connection, const Request& request) = 0;
   /// The host calls take_turn() later.
   virtual void on_ready(Connection& connection) = 0;

@@ -49,6 +49,8 @@ struct Request {
   int unix_socket = -1;
   /// The client, for the log: "10.0.0.7:51234", or "pid 4711, uid 1000" on a Unix socket.
   std::string peer = {};
+  /// What Policy::classify has made of the body, so that the handler need not parse it again.
+  std::shared_ptr<const void> parsed_body = {};
 
   /// The value of the first header of that name, whatever its case.
   [[nodiscard]] std::optional<std::string_view> header(std::string_view name) const;

@@ -18,12 +18,16 @@ std::string name_of(Work work) {
       return "releases";
     case Work::write:
       return "writes";
+    case Work::health_report:
+      return "health reports";
     case Work::shard_map:
+    case Work::confirmed_shard_map:
       return "reads of shard maps";
     case Work::listing:
     case Work::confirmed_listing:
       return "lists of groups or views";
     case Work::probe:
+    case Work::witness:
     case Work::other:
       break;
   }

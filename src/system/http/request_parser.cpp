@@ -55,6 +55,7 @@ std::size_t RequestParser::on_chunk_body_impl(std::uint64_t, Text piece, ErrorCo
 void recycle(Request& request) {
   constexpr std::size_t kept_bytes_max = 4096;
   request.descriptors.reset();
+  request.parsed_body.reset();
   request.query = Pairs();
   std::size_t bytes = request.method.capacity() + request.raw_path.capacity() +
                       request.body.capacity() +

@@ -168,6 +168,20 @@ Response wrong_method(const Request& request, const Actions& actions) {
 
 }  // namespace
 
+const Route* Router::route_among(const Actions& actions, const Request& request) {
+  const bool is_head = request.method == "HEAD";
+  const auto found = actions.find(is_head ? std::string_view("GET") : request.method);
+  return found == actions.end() ? nullptr : &found->second;
+}
+
+Work Router::work_of(Request& request) const {
+  static thread_local PathValues values;
+  const Actions* const actions = find(request.raw_path, values);
+  const Route* const route = actions == nullptr ? nullptr : route_among(*actions, request);
+  if (route == nullptr) return Work::other;
+  return route->queue.choose == nullptr ? route->queue.work : route->queue.choose(request);
+}
+
 void Router::handle(const Request& request, const Responder& responder) const {
   if (const auto problem = guard_.objection(request, Access::reads)) {
     return responder.respond(error_response(*problem));
@@ -175,12 +189,9 @@ void Router::handle(const Request& request, const Responder& responder) const {
   static thread_local PathValues values;
   const Actions* const actions = find(request.raw_path, values);
   if (actions == nullptr) return responder.respond(unknown_path(request));
-  const bool is_head = request.method == "HEAD";
-  const auto action = actions->find(is_head ? std::string_view("GET") : request.method);
-  if (action == actions->end()) {
-    return responder.respond(wrong_method(request, *actions));
-  }
-  const Route& route = action->second;
+  const Route* const found = route_among(*actions, request);
+  if (found == nullptr) return responder.respond(wrong_method(request, *actions));
+  const Route& route = *found;
   if (request.listener == Listener::abstract_socket && !route.serves_abstract_socket) {
     return responder.respond(unknown_path(request));
   }

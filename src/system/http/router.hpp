@@ -24,6 +24,16 @@ using RouteHandler =
 /// What a client must be allowed to do, each more than the one before.
 enum class Right : std::uint8_t { open, read, write, operate };
 
+/// The queue in which the requests of a route wait for admission.
+struct Queue {
+  Queue(Work always) : work(always) {}
+  /// `function` runs before admission, so it must be quick. It leaves mistakes to the handler.
+  Queue(Work (*function)(Request&)) : choose(function) {}
+
+  Work work = Work::other;
+  Work (*choose)(Request&) = nullptr;
+};
+
 struct Route {
   std::string method;
   /// "/v1/members/{name}": a segment in braces matches any one segment that is not empty.
@@ -46,6 +56,7 @@ struct Route {
   /// Whether the handler may call Responder::stream() or wait(); that of a GET always may. The
   /// router then copies the request's headers, to ask the gate again.
   bool streams = false;
+  Queue queue = Work::other;
 };
 
 /// Finds the handler of a request by path and method, and refuses the rest with a reason.
@@ -73,6 +84,9 @@ class Router {
   /// the router is moved.
   [[nodiscard]] std::vector<std::reference_wrapper<const Route>> routes() const;
 
+  /// For Policy::classify. A request without a route is Work::other.
+  [[nodiscard]] Work work_of(Request& request) const;
+
   /// Answers 403 to what the guard objects to, 404 to an unknown path, 405 to a known path with
   /// another method, 400 to parameters that a change does not take; HEAD is answered as GET.
   void handle(const Request& request, const Responder& responder) const;
@@ -86,6 +100,7 @@ class Router {
 
   /// Null if no route has that path. Writes over `values`.
   [[nodiscard]] const Actions* find(const std::string& raw_path, PathValues& values) const;
+  static const Route* route_among(const Actions& actions, const Request& request);
   Pattern& pattern_of(std::string_view text);
 
   Guard guard_;

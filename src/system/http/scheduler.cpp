@@ -67,11 +67,11 @@ void Scheduler::run_slice() {
   }
 }
 
-/// A release counts even if its caller has exited. A client that only closes its own direction
-/// after the request looks gone too, so it is served unless it has had time to give up.
+/// A client that only closes its own direction after the request looks gone too, so it is served
+/// unless it has had time to give up.
 void Scheduler::run(const Queues::Waiting& waiting) {
   const auto connection = waiting.id.lock();
-  const bool may_skip = waiting.demand.work != Work::release &&
+  const bool may_skip = !counts_without_caller(waiting.demand.work) &&
                         io::current_instant() - waiting.since >= Connection::client_timeout_min;
   if (connection && !(may_skip && connection->has_client_gone())) return connection->proceed();
   admission_.finish(waiting.demand);

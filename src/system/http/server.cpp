@@ -120,7 +120,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   void end_if_done();
 
   // NOLINTBEGIN(misc-override-with-different-visibility): they are called through the interfaces
-  void on_arrival(Connection& connection, const Request& request) override;
+  void on_arrival(Connection& connection, Request& request) override;
   void on_request(Connection& connection, const Request& request) override;
   void on_ready(Connection& connection) override { scheduler_.on_ready(connection); }
   void on_closed(const Connection& connection) override;
@@ -315,14 +315,18 @@ void Server::Core::keep_ticking() {
   });
 }
 
-void Server::Core::on_arrival(Connection& connection, const Request& request) {
+void Server::Core::on_arrival(Connection& connection, Request& request) {
   if (policy_.on_arrival) policy_.on_arrival(request);
   connection.demand = {policy_.classify ? policy_.classify(request) : Work::other,
                        request.body.size()};
   if (connections_.find_place(connection) || is_urgent(connection.demand.work)) {
-    return scheduler_.on_request(connection);
+    scheduler_.on_request(connection);
+  } else {
+    refuse(connection, too_many_connections(limits_));
   }
-  refuse(connection, too_many_connections(limits_));
+  // A parsed body can be twenty times as large as its text, so a large one waits as text.
+  constexpr std::size_t parsed_bytes_max = 2048;
+  if (request.body.size() > parsed_bytes_max) request.parsed_body.reset();
 }
 
 void Server::Core::refuse(Connection& connection, const Problem& problem) {

@@ -65,7 +65,8 @@ struct Load {
 
 /// How a server deals with more work than it can do. All run on its thread, and may be empty.
 struct Policy {
-  std::function<Work(const Request&)> classify = {};
+  /// It may set Request::parsed_body.
+  std::function<Work(Request&)> classify = {};
   /// This many requests were refused for that reason since it was last reported.
   std::function<void(const std::string& reason, std::size_t count)> on_overload = {};
   /// Sees every request before admission, which may refuse it without calling the handler.

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 namespace rollcall::http {
 
@@ -13,14 +14,17 @@ enum class Work : std::uint8_t {
   probe,  // never waits
   renewal,
   release,
+  health_report,
+  witness,  // a renewal waits for it
   // The rest is not urgent.
   other,
   write,
   shard_map,
+  confirmed_shard_map,
   listing,  // copies a large part of the registry
   confirmed_listing
 };
-inline constexpr std::size_t work_kinds = 8;
+inline constexpr std::size_t work_kinds = std::to_underlying(Work::confirmed_listing) + 1;
 
 constexpr bool is_urgent(Work work) {
   return work < Work::other;
@@ -28,6 +32,11 @@ constexpr bool is_urgent(Work work) {
 
 constexpr bool concerns_leases(Work work) {
   return work == Work::renewal || work == Work::release || work == Work::write;
+}
+
+/// Whether it is worth doing although its caller has exited.
+constexpr bool counts_without_caller(Work work) {
+  return work == Work::release || work == Work::health_report || work == Work::witness;
 }
 
 /// What one request needs.

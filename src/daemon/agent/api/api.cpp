@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "daemon/agent/api/call.hpp"
+#include "daemon/agent/api/routing/routes.hpp"
 #include "daemon/agent/auth/sign_in.hpp"
 
 namespace rollcall::agent {
@@ -94,6 +94,7 @@ http::Router make_api(const ApiContext& context, http::Guard guard) {
   add_reference_routes(routes);
   add_switch_routes(routes);
   add_group_routes(routes);
+  add_group_list_route(routes);
   add_shard_routes(routes);
   FindBell find_bell = add_watch_routes(routes, router);
   add_lease_routes(routes, std::move(find_bell), add_witness_routes(routes));

@@ -9,7 +9,7 @@
 
 #include "client/api/operations.hpp"
 #include "daemon/agent/api/api_fixture_test.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "system/http/raw_socket_test.hpp"
 
 namespace rollcall::agent {

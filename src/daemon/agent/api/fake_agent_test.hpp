@@ -11,7 +11,7 @@
 
 #include "base/sample_names_test.hpp"
 #include "daemon/agent/api/api.hpp"
-#include "daemon/agent/api/fake_groups_test.hpp"
+#include "daemon/agent/api/groups/fake_groups_test.hpp"
 #include "system/http/recording_responder_test.hpp"
 
 namespace rollcall::agent {

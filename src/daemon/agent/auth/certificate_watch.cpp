@@ -9,7 +9,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "system/io/process/unique_fd.hpp"
 
 namespace rollcall::agent {

@@ -10,7 +10,7 @@
 
 #include "base/address.hpp"
 #include "client/api/types/status.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "protocol/seal/token.hpp"
 
 namespace rollcall::agent {

@@ -18,7 +18,7 @@
 #include "base/schema/probe_pace.hpp"
 #include "base/text.hpp"
 #include "base/unicode_controls.hpp"
-#include "daemon/agent/api/value_json.hpp"
+#include "daemon/agent/api/cluster/value_json.hpp"
 #include "daemon/agent/auth/certificate_watch.hpp"
 #include "daemon/agent/auth/token_gate.hpp"
 #include "daemon/agent/config/config_agreement.hpp"

@@ -12,7 +12,7 @@
 #include "base/letters.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/consul/changes.hpp"
 #include "daemon/agent/consul/filter_fields.hpp"
 #include "daemon/agent/consul/read.hpp"

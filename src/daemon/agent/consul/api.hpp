@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "daemon/agent/api/agent_port.hpp"
-#include "daemon/agent/api/service_watch.hpp"
+#include "daemon/agent/api/services/service_watch.hpp"
 #include "daemon/agent/auth/audit.hpp"
 #include "daemon/agent/auth/token_file.hpp"
 #include "daemon/agent/consul/objects.hpp"

@@ -8,7 +8,7 @@
 
 #include "base/address.hpp"
 #include "base/text.hpp"
-#include "daemon/agent/api/command_checks.hpp"
+#include "daemon/agent/api/services/command_checks.hpp"
 #include "daemon/agent/consul/read.hpp"
 #include "daemon/agent/consul/registration.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "base/letters.hpp"
 #include "base/text.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/consul/duration.hpp"
 
 namespace rollcall::agent::consul {

@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/address.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 
 namespace rollcall::agent::consul {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "base/letters.hpp"
 #include "base/text.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/auth/service_access.hpp"
 #include "daemon/agent/consul/duration.hpp"
 #include "daemon/agent/consul/filter_fields.hpp"

@@ -10,7 +10,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "daemon/agent/api/service_watch.hpp"
+#include "daemon/agent/api/services/service_watch.hpp"
 #include "daemon/agent/auth/token_file.hpp"
 #include "daemon/agent/consul/filter.hpp"
 #include "daemon/agent/consul/objects.hpp"

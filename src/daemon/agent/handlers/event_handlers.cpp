@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/phrases.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/handlers/handler_hook.hpp"
 #include "daemon/agent/handlers/service_handler.hpp"
 #include "system/io/process/exceptions.hpp"

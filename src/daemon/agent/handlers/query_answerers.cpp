@@ -10,7 +10,7 @@
 #include <poll.h>
 #include <sys/eventfd.h>
 
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/handlers/handler_hook.hpp"
 #include "daemon/agent/handlers/serf_format.hpp"
 #include "embedded/runtime/node/query_handlers.hpp"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/agent/api/api_json.hpp"
-#include "daemon/agent/api/service_lookup.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
+#include "daemon/agent/api/services/service_lookup.hpp"
 #include "daemon/agent/handlers/handler_hook.hpp"
 #include "embedded/runtime/embedding/cut_off.hpp"
 

@@ -17,7 +17,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "daemon/agent/api/value_json.hpp"
+#include "daemon/agent/api/cluster/value_json.hpp"
 #include "daemon/agent/config/config.hpp"
 #include "daemon/agent/config/founding.hpp"
 #include "daemon/agent/config/keyless.hpp"

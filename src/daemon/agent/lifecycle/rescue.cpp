@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/cluster_id.hpp"
-#include "daemon/agent/api/agreement_json.hpp"
+#include "daemon/agent/api/groups/agreement_json.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
 #include "embedded/runtime/agreement/stopped_log.hpp"
 #include "embedded/runtime/storage/backup.hpp"

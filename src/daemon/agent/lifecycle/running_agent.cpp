@@ -10,7 +10,6 @@
 
 #include "base/bytes.hpp"
 #include "daemon/agent/api/api.hpp"
-#include "daemon/agent/api/route_work.hpp"
 #include "daemon/agent/auth/key_file_check.hpp"
 #include "daemon/agent/auth/own_names.hpp"
 #include "daemon/agent/config/own_address.hpp"
@@ -298,7 +297,7 @@ void RunningAgent::begin_to_answer() {
   if (!server_) return;
   traffic_.start(*server_, TokenTraffic::Api::rollcall,
                  std::bind_front(&RunningAgent::client_of, this),
-                 {.classify = work_of,
+                 {.classify = [this](http::Request& request) { return router_->work_of(request); },
                   .on_overload = on_overload,
                   .cluster = [this] { return cluster_gate_.id(); }},
                  [this](const http::Request& request, const http::Responder& responder) {

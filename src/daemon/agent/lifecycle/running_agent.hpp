@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "daemon/agent/api/agent_port.hpp"
-#include "daemon/agent/api/cluster_gate.hpp"
+#include "daemon/agent/api/routing/cluster_gate.hpp"
 #include "daemon/agent/auth/audit.hpp"
 #include "daemon/agent/auth/certificate_watch.hpp"
 #include "daemon/agent/auth/sign_in.hpp"

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -54,7 +54,7 @@ std::string to_payload(const LogOrder& order) {
 }
 
 std::expected<LogOrder, std::string> parse_log_order(std::string_view payload) {
-  const auto json = json_in(std::string(payload), "send a JSON object with bytes");
+  const auto json = json_in(payload, "send a JSON object with bytes");
   if (!json) return std::unexpected("the order is not understood: " + json.error().message);
   const auto read =
       api::from_json(*json, api::Source::peer, api::LogOrder{.begin_ms = default_begin.count()});

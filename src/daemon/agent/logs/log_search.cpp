@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 
 #include "base/text.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/logs/allowed_logs.hpp"
 #include "daemon/agent/logs/found_lines.hpp"
 #include "daemon/agent/logs/log_generator.hpp"

@@ -21,7 +21,7 @@
 #include <unistd.h>
 
 #include "base/unicode_controls.hpp"
-#include "daemon/agent/api/api_json.hpp"
+#include "daemon/agent/api/routing/api_json.hpp"
 
 namespace rollcall::agent {
 namespace {
