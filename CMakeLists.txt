@@ -84,7 +84,7 @@ if(ROLLCALL_PROGRAMS)
   rollcall_room(cli/launcher DEPENDS base os PCH json LINKS nlohmann_json::nlohmann_json Threads::Threads)
   rollcall_room(daemon/discovery DEPENDS runtime PCH asio LINKS Boost::headers Threads::Threads resolv)
   rollcall_room(daemon/agent DEPENDS runtime api http documents discovery PCH json
-                LINKS rollcall_yaml rollcall_log nlohmann_json::nlohmann_json CLI11::CLI11
+                LINKS rollcall_yaml nlohmann_json::nlohmann_json CLI11::CLI11
                       Boost::headers ${rollcall_re2} ${rollcall_zlib})
   # It compiles Boost.JSON, which should not be repeated for a change in a neighbour.
   set_source_files_properties(src/daemon/agent/api/routing/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -94,7 +94,7 @@ if(ROLLCALL_PROGRAMS)
                  rollcall.service)
   rollcall_room(system/terminal DEPENDS base documents PCH json LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
   rollcall_room(cli WITHOUT launcher DEPENDS agent client http launcher terminal documents charts PCH json
-                LINKS rollcall_yaml rollcall_log CLI11::CLI11 nlohmann_json::nlohmann_json Boost::headers)
+                LINKS rollcall_yaml CLI11::CLI11 nlohmann_json::nlohmann_json Boost::headers)
   rollcall_program(rollcall src/cli/main.cpp LINKS rollcall_cli)
 
   # What needs no agent but a simulator is a program of its own, so that agents do not carry one.

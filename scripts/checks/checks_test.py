@@ -96,9 +96,16 @@ class Layers(unittest.TestCase):
         ]:
             self.assertEqual(1, len(layer_problems(path, f"#include {header}")), (path, header))
 
+    def test_refuses_two_classes_with_one_name(self):
+        one, other = pathlib.PurePath("src/base/a.hpp"), pathlib.PurePath("src/cli/b.hpp")
+        for text, count in [("class Log final : public Sink {", 1), ("class Log;", 0),
+                            ("struct Log {", 0)]:
+            found = layers.shared_class_names({one: "class Log {", other: text})
+            self.assertEqual(count, len(found), text)
+
     def test_refuses_the_world_in_a_pure_room(self):
         for header in ["thread", "mutex", "random", "iostream", "sys/socket.h", "unistd.h",
-                       "boost/asio.hpp", "fmt/core.h", "nlohmann/json.hpp", "atomic"]:
+                       "boost/asio.hpp", "re2/re2.h", "nlohmann/json.hpp", "atomic"]:
             found = layer_problems("src/protocol/gossip/node.cpp", f"#include <{header}>")
             self.assertEqual(1, len(found), header)
 

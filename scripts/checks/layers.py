@@ -128,6 +128,7 @@ WORLDLY = {
 NAMESPACE = re.compile(r"^namespace rollcall::([\w:]+) \{\n(.*?)^\}  // namespace rollcall",
                        re.MULTILINE | re.DOTALL)
 DECLARATIONS = re.compile(r"(?:(?:class|struct|enum class) [\w :]+;\n)+")
+CLASS = re.compile(r"^class (\w+)(?: final)?(?: :[^{;]*)? \{", re.MULTILINE)
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 
 
@@ -220,7 +221,7 @@ def check(path: pathlib.PurePath, text: str) -> list[str]:
         is_stray = path.parts[0] == "src"
         return [f"{path}:1: its room is not in scripts/checks/layers.py"] if is_stray else []
     folder = "/".join(place_of_file(path))
-    is_test = "_test." in path.name or "_test_" in path.name or path.name.startswith("test_")
+    is_test = is_test_file(path)
     problems = []
     for number, line in enumerate(text.splitlines(), 1):
         match = INCLUDE.match(line)
@@ -231,11 +232,29 @@ def check(path: pathlib.PurePath, text: str) -> list[str]:
     return problems + namespace_problems(path, room, text)
 
 
-def main() -> int:
+def shared_class_names(headers: dict[pathlib.PurePath, str]) -> list[str]:
+    """A class may not have the name of one in another header. Structs are plain data, and may."""
+    first: dict[str, pathlib.PurePath] = {}
     problems = []
+    for path, text in headers.items():
+        for match in CLASS.finditer(text):
+            name, line = match[1], text.count("\n", 0, match.start()) + 1
+            if first.setdefault(name, path) != path:
+                problems.append(f"{path}:{line}: {first[name]} has a class {name} already")
+    return problems
+
+
+def is_test_file(path: pathlib.PurePath) -> bool:
+    return "_test." in path.name or "_test_" in path.name or path.name.startswith("test_")
+
+
+def main() -> int:
+    problems = shared_class_names({
+        path: (tree.ROOT / path).read_text() for path in tree.files(".hpp")
+        if room_of(path) and not is_test_file(path)})
     for path in tree.files(".cpp", ".hpp"):
         problems += check(path, (tree.ROOT / path).read_text())
-    return tree.report(problems, "includes or namespaces against the dependency rule")
+    return tree.report(problems, "includes, namespaces or names against the rules")
 
 
 if __name__ == "__main__":

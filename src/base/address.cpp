@@ -10,16 +10,10 @@
 
 #include "base/ids.hpp"
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 
 namespace rollcall {
 namespace {
-
-std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return port;
-}
 
 bool is_v6_text(std::string_view host) {
   std::array<std::uint8_t, 16> ignored{};
@@ -61,7 +55,7 @@ std::optional<HostPort> parse_bracketed(std::string_view text,
   if (!host.contains(':')) return std::nullopt;
   if (rest.empty()) return make_host_port(host, default_port);
   if (!rest.starts_with(':')) return std::nullopt;
-  return make_host_port(host, parse_port(rest.substr(1)));
+  return make_host_port(host, parse_number<std::uint16_t>(rest.substr(1)));
 }
 
 }  // namespace
@@ -95,7 +89,7 @@ std::optional<HostPort> parse_host_port(std::string_view text,
   if (colon == std::string_view::npos || text.rfind(':') != colon) {
     return make_host_port(text, default_port);
   }
-  return make_host_port(text.substr(0, colon), parse_port(text.substr(colon + 1)));
+  return make_host_port(text.substr(0, colon), parse_number<std::uint16_t>(text.substr(colon + 1)));
 }
 
 bool is_loopback(const HostPort& host_port) {

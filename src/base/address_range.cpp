@@ -3,9 +3,10 @@
 #include "base/address_range.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <utility>
+
+#include "base/numbers.hpp"
 
 namespace rollcall {
 namespace {
@@ -13,13 +14,6 @@ namespace {
 constexpr unsigned bits_of_byte = 8;
 constexpr unsigned address_bits = 128;
 constexpr unsigned v4_prefix_bits = 96;
-
-std::optional<unsigned> parse_bits(std::string_view text) {
-  unsigned bits = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), bits);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return bits;
-}
 
 /// The address without the bits behind the prefix.
 Address beginning(Address address, unsigned prefix_bits) {
@@ -47,7 +41,7 @@ std::optional<AddressRange> parse_range(std::string_view text) {
   if (!address) return std::nullopt;
   AddressRange range{.first = *address, .prefix_bits = address_bits};
   if (slash < text.size()) {
-    const auto bits = parse_bits(text.substr(slash + 1));
+    const auto bits = parse_number<unsigned>(text.substr(slash + 1));
     const unsigned before = is_v6 ? 0 : v4_prefix_bits;
     if (!bits || *bits > address_bits - before) return std::nullopt;
     range.prefix_bits = *bits + before;

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/ids.hpp"
 
-#include <charconv>
 #include <system_error>
 
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 
 namespace rollcall {
 
@@ -26,15 +26,11 @@ std::string to_text(const LifeId& id) {
 
 std::optional<LifeId> parse_life_id(std::string_view text) {
   constexpr std::size_t word_digits = 16;
+  if (text.size() != 2 * word_digits) return std::nullopt;
   LifeId id;
-  const auto read = [](std::string_view digits, std::uint64_t& word) {
-    const char* const end = digits.data() + digits.size();
-    const auto [at, error] = std::from_chars(digits.data(), end, word, 16);
-    return error == std::errc() && at == end;
-  };
-  const bool is_id = text.size() == 2 * word_digits && read(text.substr(0, word_digits), id.high) &&
-                     read(text.substr(word_digits), id.low) && to_text(id) == text;
-  return is_id ? std::optional(id) : std::nullopt;
+  id.high = parse_number<std::uint64_t>(text.substr(0, word_digits), 16).value_or(0);
+  id.low = parse_number<std::uint64_t>(text.substr(word_digits), 16).value_or(0);
+  return to_text(id) == text ? std::optional(id) : std::nullopt;
 }
 
 }  // namespace rollcall

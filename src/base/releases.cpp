@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/releases.hpp"
 
-#include <charconv>
 #include <optional>
 #include <utility>
 
+#include "base/numbers.hpp"
 #include "base/version.hpp"
 
 namespace rollcall {
@@ -13,12 +13,11 @@ namespace {
 
 /// The major and the minor number. A patch release changes nothing that members must agree on.
 std::optional<std::pair<unsigned, unsigned>> parse_release(std::string_view text) {
-  std::pair<unsigned, unsigned> release;
-  const char* const end = text.data() + text.size();
-  const auto major = std::from_chars(text.data(), end, release.first);
-  if (major.ec != std::errc() || major.ptr == end || *major.ptr != '.') return std::nullopt;
-  if (std::from_chars(major.ptr + 1, end, release.second).ec != std::errc()) return std::nullopt;
-  return release;
+  const auto major = take_number<unsigned>(text);
+  const auto minor =
+      text.starts_with('.') ? leading_number<unsigned>(text.substr(1)) : std::nullopt;
+  if (!major || !minor) return std::nullopt;
+  return std::pair(*major, *minor);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/numbers.hpp"
 #include "base/unicode_controls.hpp"
 
 namespace rollcall {
@@ -29,13 +30,6 @@ bool is_letter_or_digit(char c) {
 }
 
 /// Digits only, at least one.
-std::optional<Duration::rep> parse_whole(std::string_view digits) {
-  Duration::rep number = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
-  return number;
-}
-
 /// Nothing, or a point and at least one digit: a number below 1.
 std::optional<double> parse_fraction(std::string_view text) {
   if (text.empty()) return 0.0;
@@ -107,7 +101,7 @@ std::optional<Unit> find_unit(std::string_view suffix) {
 
 std::optional<Duration> parse_multiple(std::string_view number, Duration unit) {
   const std::size_t point = std::min(number.find('.'), number.size());
-  const auto whole = parse_whole(number.substr(0, point));
+  const auto whole = parse_number<Duration::rep>(number.substr(0, point));
   const auto fraction = parse_fraction(number.substr(point));
   if (!whole || !fraction || *whole > longest / unit) return std::nullopt;
   // The whole part exactly, for a double would lose nanoseconds after a hundred days.

@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/wall_time.hpp"
 
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+
+#include "base/numbers.hpp"
 
 namespace rollcall {
 namespace {
@@ -48,15 +49,17 @@ std::optional<WallTime> parse_time(std::string_view text) {
   unsigned day = 0;
   unsigned hour = 0;
   unsigned minute = 0;
-  double seconds = 0;
-  char zone = '\0';
+  int used = 0;
   const std::string copy(text);
-  const int read = std::sscanf(copy.c_str(), "%4d-%2u-%2uT%2u:%2u:%lf%c", &year, &month, &day,
-                               &hour, &minute, &seconds, &zone);
+  const int read = std::sscanf(copy.c_str(), "%4d-%2u-%2uT%2u:%2u:%n", &year, &month, &day, &hour,
+                               &minute, &used);
+  // sscanf would expect the decimal mark of the host program's locale.
+  text.remove_prefix(static_cast<std::size_t>(used));
+  const double seconds = used == 0 ? -1 : take_number<double>(text).value_or(-1);
   const auto date = std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
   const bool is_date = date.ok() && year >= year_min && year <= year_max;
   const bool is_clock = hour <= 24 && minute < 60 && seconds >= 0 && seconds <= 61;
-  if (read != 7 || zone != 'Z' || !is_date || !is_clock) return std::nullopt;
+  if (read != 5 || !text.starts_with('Z') || !is_date || !is_clock) return std::nullopt;
   return std::chrono::sys_days(date) + std::chrono::hours(hour) + std::chrono::minutes(minute) +
          std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>(seconds));
 }
@@ -68,11 +71,9 @@ std::string milliseconds_text(WallTime time) {
 
 std::optional<WallTime> parse_milliseconds(std::string_view text) {
   constexpr auto latest = std::chrono::floor<std::chrono::milliseconds>(WallTime::duration::max());
-  std::chrono::milliseconds::rep count = 0;
-  const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, count);
-  if (read.ec != std::errc() || read.ptr != end || count < 0 || count > latest.count()) return {};
-  return WallTime(std::chrono::milliseconds(count));
+  const auto count = parse_number<std::chrono::milliseconds::rep>(text);
+  if (!count || *count < 0 || *count > latest.count()) return {};
+  return WallTime(std::chrono::milliseconds(*count));
 }
 
 }  // namespace rollcall

@@ -68,7 +68,7 @@ std::string target_of(std::string_view pattern, std::span<const std::string> pat
   return target;
 }
 
-Client::Result<std::string> body_of(Client::Result<http::ClientResponse> response) {
+ApiClient::Result<std::string> body_of(ApiClient::Result<http::ClientResponse> response) {
   if (!response) return std::unexpected(std::move(response).error());
   if (response->status / 100 == 2) return std::move(response->body);
   return std::unexpected(http::ClientError{.code = http::ClientErrorCode::bad_status,
@@ -77,8 +77,8 @@ Client::Result<std::string> body_of(Client::Result<http::ClientResponse> respons
                                            .body = std::move(response->body)});
 }
 
-void Client::check_version(http::ClientRequest& request, const http::ServerAddress& server,
-                           Lifetime lifetime) const {
+void ApiClient::check_version(http::ClientRequest& request, const http::ServerAddress& server,
+                              Lifetime lifetime) const {
   request.objection = [this, &request, server, lifetime, judge = std::move(request.objection)](
                           const http::ClientResponse& head) -> std::optional<http::ClientError> {
     if (auto error = judge(head)) return error;
@@ -99,8 +99,8 @@ void Client::check_version(http::ClientRequest& request, const http::ServerAddre
 }
 
 template <class T, class Send, class MayRepeat>
-Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const Send& send,
-                                             const MayRepeat& may_repeat) const {
+ApiClient::Result<T> ApiClient::at_first_reachable(http::ClientRequest& request, const Send& send,
+                                                   const MayRepeat& may_repeat) const {
   io::ServerList& list = *routing_->list;
   const bool is_for_first = is_for_first_agent(request);
   std::optional<http::ClientError> earlier;  // it says more than a connection that was not made
@@ -131,9 +131,9 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
   }
 }
 
-Client::Result<http::StreamEnd> Client::follow(http::ClientRequest request,
-                                               const http::FollowTimeouts& timeouts,
-                                               const http::StreamCallbacks& callbacks) const {
+ApiClient::Result<http::StreamEnd> ApiClient::follow(http::ClientRequest request,
+                                                     const http::FollowTimeouts& timeouts,
+                                                     const http::StreamCallbacks& callbacks) const {
   bool has_opened = false;
   const auto on_opened = [&] {
     has_opened = true;
@@ -155,8 +155,8 @@ Client::Result<http::StreamEnd> Client::follow(http::ClientRequest request,
   });
 }
 
-Client::Result<std::string> Client::fetch(http::ClientRequest request,
-                                          std::chrono::milliseconds timeout) const {
+ApiClient::Result<std::string> ApiClient::fetch(http::ClientRequest request,
+                                                std::chrono::milliseconds timeout) const {
   const auto send = [&](const http::ServerAddress& server) {
     check_version(request, server, Lifetime::request);
     return body_of(http::fetch(server, request, timeout));
@@ -166,7 +166,7 @@ Client::Result<std::string> Client::fetch(http::ClientRequest request,
   });
 }
 
-Client::Result<std::optional<api::QueryEnd>> Client::follow_query(
+ApiClient::Result<std::optional<api::QueryEnd>> ApiClient::follow_query(
     Request<api::Text> request, const http::FollowTimeouts& timeouts,
     const OnAnswer& on_answer) const {
   request.query.emplace_back("follow", "true");
@@ -182,7 +182,7 @@ Client::Result<std::optional<api::QueryEnd>> Client::follow_query(
   return end;
 }
 
-http::ClientError Client::not_json() {
+http::ClientError ApiClient::not_json() {
   return {.code = http::ClientErrorCode::not_http, .message = "its answer is not JSON"};
 }
 

@@ -104,7 +104,7 @@ std::expected<std::string, http::ClientError> body_of(
 ///          api::from_answer<api::Error>() reads; not_http for an answer that is not JSON.
 ///          A watch or a refused request at an agent that is too old has the code "too-old".
 /// Threads: any; every call waits, and has a connection of its own.
-class Client {
+class ApiClient {
  public:
   template <class T>
   using Result = std::expected<T, http::ClientError>;
@@ -121,13 +121,13 @@ class Client {
     std::atomic<std::size_t> supported = std::numeric_limits<std::size_t>::max();
   };
 
-  explicit Client(http::ServerAddress server, std::string token = {})
+  explicit ApiClient(http::ServerAddress server, std::string token = {})
       : servers_{std::move(server)},
         token_([token = std::move(token)](const auto&) { return Token(token); }),
         routing_(std::make_shared<Routing>(1)) {}
   /// Tries each address of each server, as far as the request can be repeated safely.
-  Client(std::vector<http::ServerAddress> servers, TokenSource token,
-         std::shared_ptr<Routing> routing)
+  ApiClient(std::vector<http::ServerAddress> servers, TokenSource token,
+            std::shared_ptr<Routing> routing)
       : servers_(std::move(servers)),
         token_(std::move(token)),
         routing_(std::move(routing)) {}

@@ -16,14 +16,14 @@ using namespace std::chrono_literals;
 /// A server that gives one answer to every request.
 class ClientTest : public testing::Test {
  protected:
-  Client agent_that_answers(unsigned status, const std::string& body) {
+  ApiClient agent_that_answers(unsigned status, const std::string& body) {
     server_ = http::Server::bind("127.0.0.1:0", {}).value();
     server_->start([=, this](const http::Request& request, const http::Responder& responder) {
       const std::lock_guard lock(mutex_);
       received_ = request;
       responder.respond(http::json_response(status, body));
     });
-    return Client(http::parse_server(server_->address()).value(), "secret");
+    return ApiClient(http::parse_server(server_->address()).value(), "secret");
   }
   http::Request received() {
     const std::lock_guard lock(mutex_);
@@ -39,7 +39,7 @@ class ClientTest : public testing::Test {
 
 TEST_F(ClientTest, SendsAnOperationAndReadsItsAnswer) {
   const std::string body = R"({"group":"web","view":7,"leads":true,"later":1})";
-  const Client agent = agent_that_answers(200, body);
+  const ApiClient agent = agent_that_answers(200, body);
 
   const auto answer =
       agent.call(api::join_group,
@@ -58,7 +58,8 @@ TEST_F(ClientTest, SendsAnOperationAndReadsItsAnswer) {
 }
 
 TEST_F(ClientTest, ReturnsARefusalWithItsBody) {
-  const Client agent = agent_that_answers(503, R"({"error":{"code":"no-quorum","message":"m"}})");
+  const ApiClient agent =
+      agent_that_answers(503, R"({"error":{"code":"no-quorum","message":"m"}})");
 
   const auto answer = agent.call(api::get_leader);
 
@@ -68,7 +69,7 @@ TEST_F(ClientTest, ReturnsARefusalWithItsBody) {
 }
 
 TEST_F(ClientTest, WantsJsonOnlyWhereTheOperationHasIt) {
-  const Client agent = agent_that_answers(200, "<html>");
+  const ApiClient agent = agent_that_answers(200, "<html>");
 
   EXPECT_EQ(agent.call(api::get_status).error().code, http::ClientErrorCode::not_http);
   EXPECT_EQ(agent.call(api::get_backup)->body, "<html>");

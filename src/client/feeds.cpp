@@ -3,10 +3,10 @@
 #include "client/feeds.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 
+#include "base/numbers.hpp"
 #include "client/api/conversions.hpp"
 #include "client/event_origin.hpp"
 #include "system/io/process/shielded.hpp"
@@ -42,8 +42,10 @@ struct EventCursor {
       auto gap = api::answer_or_default<api::Gap>(frame.data);
       return warn(gap.until, std::move(gap.message));
     }
-    const auto read = std::from_chars(frame.id.data(), frame.id.data() + frame.id.size(), since);
-    if (read.ec == std::errc()) callback(frame.data);
+    const auto index = leading_number<std::uint64_t>(frame.id);
+    if (!index) return;
+    since = *index;
+    callback(frame.data);
   }
 };
 

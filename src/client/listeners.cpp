@@ -2,19 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/listeners.hpp"
 
-#include <charconv>
 #include <cstring>
 #include <fstream>
 #include <sstream>
 #include <string>
 
+#include "base/numbers.hpp"
+
 namespace rollcall::client {
 namespace {
 
 std::uint32_t proc_number(std::string_view hex) {
-  std::uint32_t number = 0;
-  std::from_chars(hex.data(), hex.data() + hex.size(), number, 16);
-  return number;
+  return leading_number<std::uint32_t>(hex, 16).value_or(0);
 }
 
 /// "0100007F:1D38": one or four words in host byte order, and the port.

@@ -3,10 +3,9 @@
 #include "lab/report.hpp"
 
 #include <cerrno>
+#include <format>
 #include <fstream>
 #include <system_error>
-
-#include "base/charts/plot.hpp"
 
 namespace rollcall::lab {
 namespace {
@@ -22,7 +21,7 @@ std::string field(const std::string& text) {
 }
 
 std::string exact(double value) {
-  return charts::printed("%.9g", value);
+  return std::format("{:.9g}", value);
 }
 
 std::string anchor_fields(const Row& row) {

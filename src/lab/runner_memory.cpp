@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <format>
 #include <fstream>
 #include <string>
 
-#include "base/charts/plot.hpp"
 #include "lab/runner.hpp"
 
 /// What a run needs, before it takes it.
@@ -19,7 +19,7 @@ constexpr std::uint64_t bytes_per_record = 640;
 constexpr std::uint64_t bytes_per_checked_record = 320;
 
 std::string gibibytes(std::uint64_t bytes) {
-  return charts::printed("%.1f GiB", static_cast<double>(bytes) / (1U << 30U));
+  return std::format("{:.1f} GiB", static_cast<double>(bytes) / (1U << 30U));
 }
 
 }  // namespace

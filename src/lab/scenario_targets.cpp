@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "base/phrases.hpp"
+#include "base/trim.hpp"
 
 namespace rollcall::lab {
 namespace {
@@ -16,12 +17,6 @@ using documents::read_count;
 using documents::read_share;
 
 constexpr std::size_t index_max = 100'000;
-
-std::string_view trimmed(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
 
 std::unexpected<std::string> refusal(std::string_view text, std::string_view rule) {
   return std::unexpected("found '" + std::string(text) + "'; allowed: " + std::string(rule));
@@ -61,7 +56,7 @@ std::string index_range_text(const IndexRange& range) {
 
 Read<Targets> read_targets(std::string_view text) {
   using Which = Targets::Kind;
-  text = trimmed(text);
+  text = trim(text);
   if (text == "all") return Targets{.kind = Which::all};
   if (text == "in turn") return Targets{.kind = Which::in_turn};
   if (const auto count = count_before(text, " at random")) {
@@ -81,7 +76,7 @@ Read<Targets> read_targets(std::string_view text) {
 Read<Targets> read_members(const std::vector<std::string>& texts) {
   Targets targets;
   for (const std::string& text : texts) {
-    const auto range = member_range(trimmed(text));
+    const auto range = member_range(trim(text));
     if (!range) return refusal(text, "in a list, members such as n3 or n3..n7");
     targets.ranges.push_back(*range);
   }

@@ -10,9 +10,9 @@ from typing import NamedTuple
 # The sources of each area, as patterns below src/.
 AREAS = {
     "lease": [
-        "client/election/agent_side.cpp", "client/election/candidacy.cpp",
+        "embedded/lease_server/*.cpp", "client/election/candidacy.cpp",
         "client/election/dispatcher.cpp", "client/election/election.cpp",
-        "client/election/hold_call.cpp", "client/lease/scheduler.cpp", "client/lease/seat.cpp",
+        "client/lease/scheduler.cpp", "client/lease/seat.cpp",
         "protocol/registry/lease_keeper.cpp", "protocol/consensus/coordinator/evictions.cpp",
         "protocol/consensus/coordinator/heartbeats.cpp",
         "protocol/consensus/coordinator/lease_notes.cpp"],
@@ -22,7 +22,7 @@ AREAS = {
     # API tokens, and the views that are fencing tokens.
     "token": [
         "daemon/agent/auth/token_*.cpp", "daemon/agent/auth/name_scope.cpp",
-        "daemon/agent/auth/service_access.cpp", "daemon/agent/api/route_scope.cpp",
+        "daemon/agent/auth/service_access.cpp", "daemon/agent/api/routing/routes.cpp",
         "client/tokens.cpp", "protocol/seal/token.cpp", "protocol/registry/group.cpp",
         "protocol/consensus/replica/cluster_change.cpp"],
     "storage": ["embedded/runtime/storage/*.cpp"],

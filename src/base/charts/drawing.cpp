@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <format>
 #include <optional>
 #include <ranges>
 #include <vector>
@@ -34,7 +35,7 @@ struct Box {
 };
 
 std::string svg_number(double value) {
-  return printed("%.1f", value);
+  return std::format("{:.1f}", value);
 }
 
 struct Range {

@@ -2,25 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/charts/plot.hpp"
 
-#include <array>
 #include <cmath>
-#include <cstdio>
+#include <format>
 
 namespace rollcall::charts {
-
-std::string printed(const char* format, double value) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), format, value);
-  return text.data();
-}
 
 std::string figure_text(double value) {
   if (value == 0) return "0";
   const double size = std::abs(value);
   const bool is_whole = std::round(value) == value && size < 1e7;
-  const char* format = is_whole ? "%.0f" : "%.3g";
-  if (!is_whole && size >= 999.5 && size < 1e7) format = "%.0f";
-  return printed(format, value);
+  const bool is_large = size >= 999.5 && size < 1e7;
+  return is_whole || is_large ? std::format("{:.0f}", value) : std::format("{:.3g}", value);
 }
 
 std::string tick_text(double value) {

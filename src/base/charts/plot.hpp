@@ -44,9 +44,6 @@ struct Plot {
   std::vector<Series> series;
 };
 
-/// As printf writes the one number; the format is the program's own.
-std::string printed(const char* format, double value);
-
 /// About three significant digits: "0.00124", "12.7", "1830".
 std::string figure_text(double value);
 /// The same with commas: "10,000", "0.05", "1e-06".

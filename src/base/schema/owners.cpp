@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <charconv>
 #include <cmath>
 
 #include "base/ids.hpp"
+#include "base/numbers.hpp"
 #include "rollcall/lookup.hpp"
 
 namespace rollcall {
@@ -24,8 +24,7 @@ double claim_to(std::string_view key, const ServiceInstance& instance) {
 double claim_to(std::string_view key, const GroupMember& member) {
   std::uint16_t weight = 1;
   if (const auto given = member.spec.meta.find("weight"); given != member.spec.meta.end()) {
-    const char* const end = given->second.data() + given->second.size();
-    if (std::from_chars(given->second.data(), end, weight).ptr != end) weight = 1;
+    weight = parse_number<std::uint16_t>(given->second).value_or(1);
   }
   return claim_to(key, member.spec.id, weight);
 }

@@ -13,11 +13,14 @@
 #include "base/address.hpp"
 #include "base/address_range.hpp"
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
 #include "base/service_name.hpp"
+#include "base/split.hpp"
 #include "base/suggest.hpp"
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "base/written_path.hpp"
 
 namespace rollcall::schema {
@@ -126,28 +129,9 @@ bool is_zero_word(const std::string& text, std::string_view word) {
          (word == "off" && parse_switch(text, "on", "off") == false);
 }
 
-std::vector<std::string> split(const std::string& text, char separator) {
-  std::vector<std::string> parts;
-  std::size_t begin = 0;
-  while (begin <= text.size()) {
-    const std::size_t end = std::min(text.find(separator, begin), text.size());
-    std::string part = text.substr(begin, end - begin);
-    part.erase(0, part.find_first_not_of(" \t"));
-    part.erase(part.find_last_not_of(" \t") + 1);
-    parts.push_back(std::move(part));
-    begin = end + 1;
-  }
-  // Nothing at all is a list of nothing; a blank beside others is a slip.
-  if (parts.size() == 1 && parts.front().empty()) parts.clear();
-  return parts;
-}
-
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
+/// Nothing at all is a list of nothing; a blank beside others is a slip.
+std::vector<std::string> items_of(const std::string& text) {
+  return trim(text).empty() ? std::vector<std::string>() : split_list(text, ',');
 }
 
 /// Whether it has the form of a duration, whatever its sign and size.
@@ -205,7 +189,7 @@ class Reader {
     return set(field, address->port == 0 && field.default_port == 0 ? text_ : to_text(*address));
   }
   Assigned add(const AddressListField&, std::vector<std::string>& addresses) const {
-    for (const std::string& part : split(text_, ',')) {
+    for (const std::string& part : items_of(text_)) {
       const auto address = parse_peer_address(part, default_member_port);
       if (!address) {
         return wrong_address(
@@ -218,7 +202,7 @@ class Reader {
     return {};
   }
   Assigned add(const RangeListField&, std::vector<std::string>& ranges) const {
-    for (const std::string& part : split(text_, ',')) {
+    for (const std::string& part : items_of(text_)) {
       const auto range = parse_range(part);
       if (!range) return wrong_address(part.empty() ? text_ : part, std::string(range_rule));
       ranges.push_back(to_text(*range));
@@ -226,7 +210,7 @@ class Reader {
     return {};
   }
   Assigned add(const PathListField& field, std::vector<std::string>& paths) const {
-    for (const std::string& part : split(text_, ',')) {
+    for (const std::string& part : items_of(text_)) {
       const bool leads_up = part.ends_with("/..") || part.contains("/../");
       const bool is_all = part.find_first_not_of("/*") == std::string::npos;
       if (!part.starts_with('/') || leads_up || is_all) {
@@ -240,7 +224,7 @@ class Reader {
     return {};
   }
   Assigned add(const ServiceListField&, std::vector<Service>& services) const {
-    for (const std::string& part : split(text_, ',')) {
+    for (const std::string& part : items_of(text_)) {
       const std::size_t colon = part.find(':');
       const bool has_port = colon != std::string::npos;
       const auto port = has_port

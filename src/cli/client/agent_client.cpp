@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/client/agent_client.hpp"
 
+#include <format>
 #include <map>
 #include <mutex>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
@@ -55,12 +55,13 @@ terminal::Failure not_an_agent(const AgentOptions& options, const std::string& w
 }
 
 /// All requests of a command share it, so that they reach the same agent.
-std::shared_ptr<client::Client::Routing> routing_for(const std::string& http, std::size_t entries) {
+std::shared_ptr<client::ApiClient::Routing> routing_for(const std::string& http,
+                                                        std::size_t entries) {
   static std::mutex mutex;
-  static std::map<std::string, std::shared_ptr<client::Client::Routing>> by_address;
+  static std::map<std::string, std::shared_ptr<client::ApiClient::Routing>> by_address;
   const std::lock_guard lock(mutex);
   auto& routing = by_address[http];
-  if (!routing) routing = std::make_shared<client::Client::Routing>(entries);
+  if (!routing) routing = std::make_shared<client::ApiClient::Routing>(entries);
   return routing;
 }
 
@@ -193,7 +194,7 @@ terminal::Failure failure_of_status(unsigned status, const std::string& body,
     }
     if (!error.problems.empty()) failure.why.clear();
     for (const auto& [name, message] : error.problems) {
-      failure.add_problem(fmt::format("{}: {}", name, message));
+      failure.add_problem(std::format("{}: {}", name, message));
     }
   } else {
     failure.why = "the agent answered with HTTP status " + std::to_string(status);
@@ -201,13 +202,14 @@ terminal::Failure failure_of_status(unsigned status, const std::string& body,
   return failure;
 }
 
-terminal::Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what) {
+terminal::Outcome<client::ApiClient> client_of(const AgentOptions& options,
+                                               const std::string& what) {
   const auto servers = servers_of(options);
   if (!servers) return std::unexpected(failure_of(servers.error(), options, what));
   if (const std::string problem = token_file_problem(options.token); !problem.empty()) {
     return terminal::bad_usage(what, "--token: " + problem);
   }
-  return client::Client(
+  return client::ApiClient(
       *servers, [given = options.token](const auto& server) { return token_for(server, given); },
       routing_for(options.http, servers->size()));
 }
@@ -248,7 +250,7 @@ std::string staleness_text(const std::optional<api::Freshness>& freshness) {
   }
   const auto age = std::chrono::floor<std::chrono::seconds>(freshness->stale_ms->age);
   if (age < worth_telling) return "";
-  return fmt::format("this answer may be out of date by {} s; 'rollcall status' shows why",
+  return std::format("this answer may be out of date by {} s; 'rollcall status' shows why",
                      age.count());
 }
 

@@ -42,7 +42,8 @@ void add_agent_flags(CLI::App& command, AgentOptions& options);
 AgentOptions agent_of_environment(const std::string& http);
 
 /// A client of the agent; `what` is the command, for messages. Errors: usage.
-terminal::Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what);
+terminal::Outcome<client::ApiClient> client_of(const AgentOptions& options,
+                                               const std::string& what);
 
 /// The addresses of the agents, read. There is at least one.
 std::expected<std::vector<http::ServerAddress>, http::ClientError> servers_of(

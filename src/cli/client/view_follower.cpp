@@ -3,12 +3,11 @@
 #include "cli/client/view_follower.hpp"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <thread>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
+#include "base/phrases.hpp"
 #include "system/terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -29,7 +28,7 @@ bool is_unknown_group(const http::ClientError& error) {
 }
 
 /// The agent answers, and the watch can go on when it has a majority again.
-bool awaits_majority(const client::Client::Result<http::StreamEnd>& end) {
+bool awaits_majority(const client::ApiClient::Result<http::StreamEnd>& end) {
   if (end) return false;
   const std::string code = api::answer_or_default<api::Error>(end.error().body).error.code;
   return code == "no-quorum" || code == "timeout";
@@ -58,15 +57,15 @@ std::string view_line(const std::string& data) {
     const auto group = api::answer_or_default<api::Group>(data);
     std::ranges::transform(group.members, names.begin(), &api::GroupMember::id);
   }
-  std::string members = fmt::to_string(fmt::join(names, ", "));
+  std::string members = joined(names);
   if (names.empty()) members = view.leader.empty() ? "-" : difference_text(change);
-  return printable(fmt::format("view {}  {}  leader {}  members {}", view.number, view.cause,
+  return printable(std::format("view {}  {}  leader {}  members {}", view.number, view.cause,
                                view.leader.empty() ? "-" : view.leader, members));
 }
 
 std::string next_target(const ViewPlan& plan) {
   if (!plan.since) return plan.target;
-  return fmt::format("{}{}since={}", plan.target, plan.target.contains('?') ? '&' : '?',
+  return std::format("{}{}since={}", plan.target, plan.target.contains('?') ? '&' : '?',
                      *plan.since);
 }
 

@@ -23,7 +23,7 @@
 namespace rollcall::cli {
 namespace {
 
-using launcher::Cluster;
+using launcher::LaunchedCluster;
 
 terminal::Outcome<std::chrono::milliseconds> parse_patience(const std::string& text) {
   const auto duration = parse_duration(text);
@@ -267,17 +267,19 @@ void add_cluster_commands(CLI::App& program, terminal::Invocation& invocation) {
   add_status(family, invocation, *remote);
   add_remote_commands(family, invocation, *remote);
   add_kill(family, invocation);
-  add_node_command(family, invocation,
-                   {"pause", "Freeze nodes (SIGSTOP)",
-                    [](Cluster& cluster, const auto& names) { return cluster.pause(names); }});
-  add_node_command(family, invocation,
-                   {"resume", "Resume paused nodes (SIGCONT)",
-                    [](Cluster& cluster, const auto& names) { return cluster.resume(names); }});
   add_node_command(
       family, invocation,
-      {"start", "Start nodes that are not running", [](Cluster& cluster, const auto& names) {
-         return cluster.start(names, launcher::UpOptions{}.patience);
-       }});
+      {"pause", "Freeze nodes (SIGSTOP)",
+       [](LaunchedCluster& cluster, const auto& names) { return cluster.pause(names); }});
+  add_node_command(
+      family, invocation,
+      {"resume", "Resume paused nodes (SIGCONT)",
+       [](LaunchedCluster& cluster, const auto& names) { return cluster.resume(names); }});
+  add_node_command(family, invocation,
+                   {"start", "Start nodes that are not running",
+                    [](LaunchedCluster& cluster, const auto& names) {
+                      return cluster.start(names, launcher::UpOptions{}.patience);
+                    }});
   add_cluster_network_commands(family, invocation);
   add_cluster_scenario_command(family, invocation);
   add_cluster_exec_command(family, invocation, *remote);

@@ -10,7 +10,7 @@
 namespace rollcall::cli {
 namespace {
 
-using launcher::Cluster;
+using launcher::LaunchedCluster;
 
 void add_partition(CLI::App& family, terminal::Invocation& invocation) {
   auto& partition =
@@ -108,12 +108,12 @@ void add_cluster_network_commands(CLI::App& family, terminal::Invocation& invoca
   add_loss(family, invocation);
   add_node_command(family, invocation,
                    {"link-down", "Unplug nodes from the network, as if their machines had died",
-                    [](Cluster& cluster, const launcher::Names& names) {
+                    [](LaunchedCluster& cluster, const launcher::Names& names) {
                       return cluster.set_links(names, launcher::Link::down);
                     }});
   add_node_command(
       family, invocation,
-      {"link-up", "Plug nodes back in", [](Cluster& cluster, const launcher::Names& names) {
+      {"link-up", "Plug nodes back in", [](LaunchedCluster& cluster, const launcher::Names& names) {
          return cluster.set_links(names, launcher::Link::up);
        }});
   add_heal(family, invocation);

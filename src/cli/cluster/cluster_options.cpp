@@ -38,17 +38,17 @@ void add_base_ports(CLI::App& command, launcher::Shape& shape, const char* port_
   add("--base-http", shape.base_http, http_help)->default_str("7480");
 }
 
-launcher::Cluster open_cluster(const ClusterOptions& options, std::ostream& notices) {
+launcher::LaunchedCluster open_cluster(const ClusterOptions& options, std::ostream& notices) {
   std::filesystem::path directory = options.directory;
   if (directory.empty()) directory = launcher::default_directory();
-  return launcher::Cluster({.directory = std::filesystem::absolute(directory),
-                            .program = launcher::own_program(),
-                            .probe = probe_agent,
-                            .notice =
-                                [&notices](const std::string& line) {
-                                  notices << printable(line) << '\n' << std::flush;
-                                },
-                            .set_faults = set_agent_faults});
+  return launcher::LaunchedCluster({.directory = std::filesystem::absolute(directory),
+                                    .program = launcher::own_program(),
+                                    .probe = probe_agent,
+                                    .notice =
+                                        [&notices](const std::string& line) {
+                                          notices << printable(line) << '\n' << std::flush;
+                                        },
+                                    .set_faults = set_agent_faults});
 }
 
 terminal::Failure failure_of(const launcher::Problem& problem) {
@@ -70,7 +70,7 @@ void add_node_command(CLI::App& family, terminal::Invocation& invocation,
   auto& added = terminal::add_command(family, command.name, command.summary);
   auto& options = on_run<ClusterOptions>(added, invocation,
                                          [action = command.action](const ClusterOptions& given) {
-                                           launcher::Cluster cluster = open_cluster(given);
+                                           launcher::LaunchedCluster cluster = open_cluster(given);
                                            return outcome_of(action(cluster, given.nodes));
                                          });
   add_nodes(added, options)->required();

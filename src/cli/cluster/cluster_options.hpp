@@ -33,7 +33,8 @@ void add_base_ports(CLI::App& command, launcher::Shape& shape, const char* port_
                     const char* http_help);
 
 /// What it does is told on `notices`.
-launcher::Cluster open_cluster(const ClusterOptions& options, std::ostream& notices = std::cout);
+launcher::LaunchedCluster open_cluster(const ClusterOptions& options,
+                                       std::ostream& notices = std::cout);
 
 terminal::Failure failure_of(const launcher::Problem& problem);
 terminal::Outcome<terminal::ExitCode> outcome_of(const launcher::Done& result);
@@ -42,7 +43,7 @@ terminal::Outcome<terminal::ExitCode> outcome_of(const launcher::Done& result);
 struct NodeCommand {
   std::string name;
   std::string summary;
-  std::function<launcher::Done(launcher::Cluster&, const launcher::Names&)> action;
+  std::function<launcher::Done(launcher::LaunchedCluster&, const launcher::Names&)> action;
 };
 void add_node_command(CLI::App& family, terminal::Invocation& invocation,
                       const NodeCommand& command);

@@ -28,7 +28,7 @@ terminal::Outcome<terminal::ExitCode> run_scenario(const ScenarioFlags& flags) {
   }
   if (const auto driver = launcher::parse_driver(flags.driver)) scenario->driver = *driver;
 
-  launcher::Cluster cluster = open_cluster(flags.cluster);
+  launcher::LaunchedCluster cluster = open_cluster(flags.cluster);
   if (const auto status = cluster.status(); status && !status->nodes.empty()) {
     return terminal::refused("cluster run-scenario", "there is a cluster in this directory already",
                              "end it with 'rollcall cluster down', or give --dir");

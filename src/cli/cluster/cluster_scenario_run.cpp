@@ -4,11 +4,10 @@
 
 #include <algorithm>
 #include <csignal>
+#include <format>
 #include <iostream>
 #include <string>
 #include <thread>
-
-#include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/launcher/namespaces.hpp"
@@ -44,7 +43,7 @@ class ScenarioRun {
   /// Why not; empty: done, or so.
   using Complaint = std::string;
 
-  ScenarioRun(launcher::Cluster& cluster, const ClusterScenario& scenario,
+  ScenarioRun(launcher::LaunchedCluster& cluster, const ClusterScenario& scenario,
               const launcher::Shape& shape)
       : cluster_(cluster),
         scenario_(scenario),
@@ -210,7 +209,7 @@ class ScenarioRun {
     return "";
   }
 
-  launcher::Cluster& cluster_;
+  launcher::LaunchedCluster& cluster_;
   const ClusterScenario& scenario_;
   const launcher::Shape& shape_;
   std::size_t known_ = 0;  // nodes that the cluster has so far
@@ -218,7 +217,7 @@ class ScenarioRun {
 
 }  // namespace
 
-terminal::Outcome<terminal::ExitCode> run_steps(launcher::Cluster& cluster,
+terminal::Outcome<terminal::ExitCode> run_steps(launcher::LaunchedCluster& cluster,
                                                 const ClusterScenario& scenario,
                                                 const launcher::Shape& shape) {
   ScenarioRun run(cluster, scenario, shape);
@@ -229,10 +228,10 @@ terminal::Outcome<terminal::ExitCode> run_steps(launcher::Cluster& cluster,
         std::visit([&run](const auto& action) { return run.perform(action); }, step.action);
     if (!complaint.empty()) {
       return terminal::refused(scenario.name,
-                               fmt::format("line {}: {}: {}", step.place.line, what, complaint));
+                               std::format("line {}: {}: {}", step.place.line, what, complaint));
     }
     const auto tenths = (Clock::now() - begin) / 100ms;
-    std::cout << fmt::format("{}.{} s  {}\n", tenths / 10, tenths % 10, what) << std::flush;
+    std::cout << std::format("{}.{} s  {}\n", tenths / 10, tenths % 10, what) << std::flush;
   }
   return terminal::ExitCode::done;
 }

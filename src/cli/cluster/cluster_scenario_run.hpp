@@ -13,7 +13,7 @@ namespace rollcall::cli {
 ///
 /// Errors: which step, at which line, and what was seen instead. The cluster is left as it is then.
 /// Threads: one; waits.
-terminal::Outcome<terminal::ExitCode> run_steps(launcher::Cluster& cluster,
+terminal::Outcome<terminal::ExitCode> run_steps(launcher::LaunchedCluster& cluster,
                                                 const ClusterScenario& scenario,
                                                 const launcher::Shape& shape);
 

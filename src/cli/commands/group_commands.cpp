@@ -1,11 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <limits>
 #include <optional>
-
-#include <fmt/format.h>
 
 #include "base/phrases.hpp"
 #include "base/text.hpp"
@@ -65,7 +64,7 @@ void add_read_flags(CLI::App& command, ReadOptions& options) {
 
 void remark_on_limit(const std::string& what, std::uint64_t shown, std::uint64_t total) {
   if (shown < total) {
-    terminal::remark(what, fmt::format("the first {} of {} are shown", shown, total));
+    terminal::remark(what, std::format("the first {} of {} are shown", shown, total));
   }
 }
 
@@ -162,7 +161,7 @@ terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
                           {.path = {options.group, options.id}, .query = query});
   const bool may_stay = !options.is_now && !options.incarnation;
   if (answer && may_stay && is_still_a_worker(options, what)) {
-    const std::string text = fmt::format(
+    const std::string text = std::format(
         "{} is condemned: it stays in {}, with the shards that it does not release, until its "
         "lease ends",
         options.id, shown_group(options.group));
@@ -172,11 +171,11 @@ terminal::Outcome<terminal::ExitCode> take_out(const MemberOptions& options,
   if (answer && answer->stays) {
     return present_line(
         options.agent, answer,
-        fmt::format("{} is told to stop; it stays in {} until it releases its lease, or that ends",
+        std::format("{} is told to stop; it stays in {} until it releases its lease, or that ends",
                     options.id, shown_group(options.group)));
   }
   return present(options.agent, answer, [&](const api::GroupChange& change) {
-    std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, shown_group(options.group),
+    std::cout << std::format("{} {} {} (view {})\n", options.id, done, shown_group(options.group),
                              change.view);
   });
 }

@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <csignal>
+#include <format>
 #include <iostream>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "base/leading.hpp"
 #include "cli/commands/group_options.hpp"
@@ -22,7 +21,7 @@ constexpr const char* ttl_default = "10s";
 void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOptions& agent) {
   if (agent.json) return print_body(joined.body);
   std::cout << printable(
-                   fmt::format("{} is in {}{} (view {})", joined.id, shown_group(joined.group),
+                   std::format("{} is in {}{} (view {})", joined.id, shown_group(joined.group),
                                joined.leads.value_or(false) ? " and leads it" : "", joined.view))
             << '\n';
 }

@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <optional>
 #include <thread>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "base/phrases.hpp"
@@ -74,14 +74,14 @@ terminal::Outcome<terminal::ExitCode> run_group_owner(ShardCommandOptions& optio
       options.key && count > 0 ? shard_of(*options.key, count) : options.shard.value_or(0);
   if (number >= count) {
     return terminal::bad_usage(
-        what, fmt::format("--shard: found {}, but {} has {}, numbered from 0", number,
+        what, std::format("--shard: found {}, but {} has {}, numbered from 0", number,
                           options.group, counted(count, "shard")));
   }
   const ShardMap::Shard& shard = map->shards[number];
   const ShardMap::Worker* const owner = find_worker(*map, shard.owner);
   if (owner == nullptr) {
     return terminal::refused(
-        what, fmt::format("shard {} of {} has no owner", number, shown_group(options.group)),
+        what, std::format("shard {} of {} has no owner", number, shown_group(options.group)),
         "start or resume a worker");
   }
   if (options.agent.json) {
@@ -193,7 +193,7 @@ terminal::Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOpti
     if (is_late) {
       return terminal::refused(
           what,
-          fmt::format("{} still has {} after --wait, and goes on draining", options.id,
+          std::format("{} still has {} after --wait, and goes on draining", options.id,
                       counted(worker->shards, "shard")),
           "to see what is stuck, run: rollcall group shards " + group_argument(options.group));
     }
@@ -242,7 +242,7 @@ terminal::Outcome<terminal::ExitCode> run_group_drain(ShardCommandOptions& optio
                          "shards, unless you stop its process");
   }
   return present_line(options.agent, answer,
-                      fmt::format("{} is {} and has {} of {}", options.id,
+                      std::format("{} is {} and has {} of {}", options.id,
                                   worker->state == WorkerState::draining ? "draining" : "condemned",
                                   counted(worker->shards, "shard"), shown_group(options.group)));
 }

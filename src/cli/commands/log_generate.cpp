@@ -1,7 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <iostream>
 #include <limits>
@@ -9,8 +8,7 @@
 #include <string>
 #include <vector>
 
-#include <fmt/format.h>
-
+#include "base/numbers.hpp"
 #include "base/text.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands.hpp"
@@ -48,14 +46,13 @@ std::optional<std::uint64_t> parse_bytes(const std::string& text) {
                                           {"KiB", 1U << 10U},
                                           {"MiB", 1U << 20U},
                                           {"GiB", 1U << 30U}}};
-  std::uint64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc()) return std::nullopt;
+  std::string_view rest = text;
+  const auto number = take_number<std::uint64_t>(rest);
+  if (!number) return std::nullopt;
   for (const Unit& unit : units) {
-    if (unit.name != std::string_view(stopped, end)) continue;
-    if (number > std::numeric_limits<std::uint64_t>::max() / unit.bytes) return std::nullopt;
-    return number * unit.bytes;
+    if (unit.name != rest) continue;
+    if (*number > std::numeric_limits<std::uint64_t>::max() / unit.bytes) return std::nullopt;
+    return *number * unit.bytes;
   }
   return std::nullopt;
 }
@@ -68,10 +65,9 @@ std::string check_bytes(const std::string& text) {
 std::optional<agent::CountedText> parse_text(const std::string& text) {
   const std::size_t equals = text.rfind('=');
   if (equals == std::string::npos || equals == 0) return std::nullopt;
-  agent::CountedText counted{.text = text.substr(0, equals)};
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data() + equals + 1, end, counted.count);
-  return error == std::errc() && stopped == end ? std::optional(counted) : std::nullopt;
+  const auto count = parse_number<decltype(agent::CountedText::count)>(text.substr(equals + 1));
+  if (!count) return std::nullopt;
+  return agent::CountedText{.text = text.substr(0, equals), .count = *count};
 }
 
 std::string check_text(const std::string& text) {
@@ -108,9 +104,9 @@ void print_results(const LogTally& tally) {
   terminal::Table table(columns);
   for (const auto& [member, result] : tally.results) {
     const auto log = api::answer_or_default<api::GeneratedLog>(result);
-    std::vector<terminal::Cell> row = {member, log.file, fmt::to_string(log.bytes),
-                                       fmt::to_string(log.lines)};
-    for (const api::CountedText& text : log.texts) row.emplace_back(fmt::to_string(text.count));
+    std::vector<terminal::Cell> row = {member, log.file, std::to_string(log.bytes),
+                                       std::to_string(log.lines)};
+    for (const api::CountedText& text : log.texts) row.emplace_back(std::to_string(text.count));
     row.resize(columns.size(), terminal::Cell(""));
     table.add(std::move(row));
   }

@@ -1,15 +1,16 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <cstdint>
+#include <format>
 #include <iostream>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "base/phrases.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands/log_commands.hpp"
@@ -69,7 +70,7 @@ class LinePrinter {
  private:
   /// Only a terminal can be commanded by what is in a log.
   [[nodiscard]] std::string text_of(const std::string& text) const {
-    return is_terminal_ ? joined(terminal::split_at(text, '\t'), "\t", printable) : text;
+    return is_terminal_ ? joined(split_at(text, '\t'), "\t", printable) : text;
   }
 
   bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
@@ -89,7 +90,7 @@ void print_counts(const LogTally& tally, std::uint64_t total) {
 }
 
 void print_summary(const LogTally& tally, std::uint64_t total) {
-  const std::string text = fmt::format("{}; {} of {} members answered", counted(total, "line"),
+  const std::string text = std::format("{}; {} of {} members answered", counted(total, "line"),
                                        tally.results.size(), tally.asked);
   std::cout << terminal::painted(text, terminal::Paint::dim, terminal::Colours::on) << '\n';
 }

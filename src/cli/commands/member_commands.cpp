@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
-
-#include <fmt/format.h>
 
 #include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
@@ -34,7 +33,7 @@ std::string since_text(const Member& member) {
 
 std::string rtt_text(std::optional<Duration> rtt) {
   if (!rtt) return "-";
-  return fmt::format("{:.2f} ms", std::chrono::duration<double, std::milli>(*rtt).count());
+  return std::format("{:.2f} ms", std::chrono::duration<double, std::milli>(*rtt).count());
 }
 
 terminal::Cell state_cell(const Member& member) {
@@ -47,7 +46,7 @@ std::string summary_of(const std::vector<api::Ref<Member>>& members) {
        {MemberState::alive, MemberState::suspect, MemberState::failed, MemberState::left}) {
     const auto count =
         std::ranges::count_if(members, [state](const auto& one) { return one->state == state; });
-    if (count > 0) text += fmt::format(", {} {}", count, to_text(state));
+    if (count > 0) text += std::format(", {} {}", count, to_text(state));
   }
   return text;
 }
@@ -71,7 +70,7 @@ void print_members(const api::MemberList& list, const MembersOptions& options) {
     table.add({terminal::Cell(member->name, member->name == list.self ? terminal::Paint::bold
                                                                       : terminal::Paint::none),
                member->address, state_cell(*member), since_text(*member),
-               fmt::to_string(member->incarnation), rtt_text(member->rtt),
+               std::to_string(member->incarnation), rtt_text(member->rtt),
                options.shown_tags.text(member->tags)});
   }
   std::cout << table.text(colours);
@@ -86,7 +85,7 @@ void print_members(const api::MemberList& list, const MembersOptions& options) {
 std::string seconds_text(Duration time) {
   return time <= Duration::zero()
              ? "-"
-             : fmt::format("{:.1f} s", std::chrono::duration<double>(time).count());
+             : std::format("{:.1f} s", std::chrono::duration<double>(time).count());
 }
 
 /// The suspects, and below them those that have flapped lately.
@@ -107,8 +106,8 @@ void print_suspects(const api::Suspects& answer) {
   for (const auto* const list : {&answer.members, &answer.damped}) {
     for (const Steadiness& one : *list) {
       table.add({one.member.name, one.member.address, state_cell(one.member),
-                 since_text(one.member), fmt::to_string(one.flaps),
-                 fmt::format("{:.1f}", one.penalty), seconds_text(one.hold_down),
+                 since_text(one.member), std::to_string(one.flaps),
+                 std::format("{:.1f}", one.penalty), seconds_text(one.hold_down),
                  seconds_text(one.time_allowed)});
     }
   }
@@ -130,7 +129,7 @@ struct RttOptions {
 };
 
 void print_round_trip(const api::RoundTrip& trip) {
-  std::cout << fmt::format("{} between {} and {}, {}\n", rtt_text(trip.rtt_ms), trip.from, trip.to,
+  std::cout << std::format("{} between {} and {}, {}\n", rtt_text(trip.rtt_ms), trip.from, trip.to,
                            trip.measured ? "as last measured" : "estimated");
 }
 

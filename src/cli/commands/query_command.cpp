@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <format>
 #include <iostream>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/phrases.hpp"
+#include "base/split.hpp"
 #include "base/text.hpp"
 #include "base/unicode_controls.hpp"
 #include "cli/client/agent_client.hpp"
@@ -33,9 +33,9 @@ struct QueryOptions : AskedMembers {
 void print_answer(const QueryAnswer& answer) {
   std::string_view text = answer.text;
   if (text.ends_with('\n')) text.remove_suffix(1);
-  for (const std::string& line : terminal::split_at(text, '\n')) {
-    std::cout << printable(answer.member) << ": "
-              << joined(terminal::split_at(line, '\t'), "\t", printable) << '\n';
+  for (const std::string& line : split_at(text, '\n')) {
+    std::cout << printable(answer.member) << ": " << joined(split_at(line, '\t'), "\t", printable)
+              << '\n';
   }
 }
 
@@ -43,7 +43,7 @@ void print_answer(const QueryAnswer& answer) {
 void print_without_handler(std::vector<std::string> members, const std::string& name) {
   if (members.empty()) return;
   std::ranges::sort(members);
-  terminal::remark("query", fmt::format("no handler for '{0}' (--handler query:{0}=COMMAND) on {1}",
+  terminal::remark("query", std::format("no handler for '{0}' (--handler query:{0}=COMMAND) on {1}",
                                         name, first_few(members)));
 }
 

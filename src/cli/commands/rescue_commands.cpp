@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 #include <poll.h>
 #include <sys/ioctl.h>
@@ -61,7 +60,7 @@ terminal::Outcome<terminal::ExitCode> show_backup(const BackupOptions& options) 
   terminal::Table table({{"GROUP"}, {"VIEW", terminal::Align::right}, {"LEADER"}, {"MEMBERS"}});
   const auto contents = api::answer_or_default<api::BackupContents>(*text);
   for (const api::Group& group : contents.groups) {
-    table.add({shown_group(group.group), fmt::to_string(group.view), group.leader,
+    table.add({shown_group(group.group), std::to_string(group.view), group.leader,
                joined(group.members, ", ", &api::GroupMember::id)});
   }
   std::cout << table.text(terminal::stdout_colours());

@@ -2,11 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <iostream>
 #include <string>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
@@ -50,7 +49,7 @@ void print_services(const api::ServiceList& list) {
                          {"PASSING", terminal::Align::right},
                          {"TAGS"}});
   for (const api::ServiceSummary& one : list.services) {
-    table.add({printable(one.service), fmt::to_string(one.count), fmt::to_string(one.passing),
+    table.add({printable(one.service), std::to_string(one.count), std::to_string(one.passing),
                joined(one.tags, " ")});
   }
   std::cout << table.text(terminal::stdout_colours());
@@ -159,7 +158,7 @@ terminal::Outcome<terminal::ExitCode> run_register(const ServiceOptions& options
     const auto one = details_of(with_check(options, i), "service register");
     if (!one) return std::unexpected(one.error());
     service.check = {};
-    service.checks.push_back({.name = fmt::format("check {} ({})", i + 1, to_text(one->check.type)),
+    service.checks.push_back({.name = std::format("check {} ({})", i + 1, to_text(one->check.type)),
                               .check = one->check});
   }
   const auto answer = ask(options.agent, "service register", api::register_service,
@@ -175,14 +174,14 @@ terminal::Outcome<terminal::ExitCode> run_report(const ServiceOptions& options) 
   const auto answer = ask(options.agent, "service report", api::report_service,
                           {.path = {options.id}, .body = report});
   return present_line(options.agent, answer,
-                      fmt::format("'{}' is {}", printable(options.id), options.health));
+                      std::format("'{}' is {}", printable(options.id), options.health));
 }
 
 terminal::Outcome<terminal::ExitCode> run_deregister(const ServiceOptions& options) {
   const auto answer =
       ask(options.agent, "service deregister", api::deregister_service, {.path = {options.id}});
   return present_line(options.agent, answer,
-                      fmt::format("deregistered '{}'", printable(options.id)));
+                      std::format("deregistered '{}'", printable(options.id)));
 }
 
 using RunService = terminal::Outcome<terminal::ExitCode> (*)(const ServiceOptions&);

@@ -3,9 +3,8 @@
 #include "cli/commands/settings_change.hpp"
 
 #include <algorithm>
+#include <format>
 #include <string_view>
-
-#include <fmt/format.h>
 
 #include "base/letters.hpp"
 #include "system/terminal/checks.hpp"
@@ -51,7 +50,7 @@ void add_change_flags(CLI::App& command, ChangeOptions& options) {
 }
 
 std::string version_text(const api::SettingsStamp& stamp) {
-  return fmt::format("version {}, {}", stamp.version,
+  return std::format("version {}, {}", stamp.version,
                      stamp.local ? "changed for this agent only" : "for the whole cluster");
 }
 

@@ -6,9 +6,7 @@
 #include <optional>
 #include <span>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
+#include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/client/view_follower.hpp"
 #include "cli/commands.hpp"
@@ -37,8 +35,8 @@ void print_views(const api::Views& answer, const ViewsOptions& options) {
                          {"INDEX", terminal::Align::right},
                          {"MEMBERS"}});
   for (const auto& view : std::span(answer.views).last(rows)) {
-    table.add({fmt::to_string(view->number), view->cause, view->leader, fmt::to_string(view->term),
-               fmt::to_string(view->index), fmt::to_string(fmt::join(view->members, ", "))});
+    table.add({std::to_string(view->number), view->cause, view->leader, std::to_string(view->term),
+               std::to_string(view->index), joined(view->members)});
   }
   std::cout << table.text(terminal::stdout_colours());
   if (rows < count) {
@@ -53,7 +51,7 @@ terminal::Outcome<terminal::ExitCode> run_views(const ViewsOptions& options) {
     return follow_views(options.agent, "views", target, options.since);
   }
   client::Request<> request;
-  if (options.since) request.query.emplace_back("since", fmt::to_string(*options.since));
+  if (options.since) request.query.emplace_back("since", std::to_string(*options.since));
   return present(options.agent, ask(options.agent, "views", api::list_views, request),
                  [&options](const api::Views& list) { print_views(list, options); });
 }

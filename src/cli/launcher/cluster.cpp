@@ -41,11 +41,13 @@ void freeze(std::vector<NodeRecord*> nodes) {
 
 }  // namespace
 
-Cluster::Cluster(Setup setup) : setup_(std::move(setup)), directory_(setup_.directory) {}
+LaunchedCluster::LaunchedCluster(Setup setup)
+    : setup_(std::move(setup)),
+      directory_(setup_.directory) {}
 
 // --- commands ------------------------------------------------------------------------------------
 
-Done Cluster::up(const UpOptions& options) {
+Done LaunchedCluster::up(const UpOptions& options) {
   if (auto opened = open(); !opened) return opened;
   if (auto chosen = choose_driver(options.driver); !chosen) return chosen;
   const std::size_t before = state_.nodes.size();
@@ -77,7 +79,7 @@ Done Cluster::up(const UpOptions& options) {
   return wait_until_seen(*all, options.patience);
 }
 
-Done Cluster::down(const DownOptions& options) {
+Done LaunchedCluster::down(const DownOptions& options) {
   // Hosts may outlast a directory that somebody removed.
   const std::string prefix = prefix_of(directory_.path());
   const bool has_leftovers = !namespaces_of(prefix).empty();
@@ -115,7 +117,7 @@ Done Cluster::down(const DownOptions& options) {
   return {};
 }
 
-std::expected<ClusterStatus, Problem> Cluster::status() {
+std::expected<ClusterStatus, Problem> LaunchedCluster::status() {
   auto records = nodes({});
   if (!records) return std::unexpected(records.error());
   ClusterStatus list{.driver = state_.driver, .faults = state_.faults, .nodes = {}};
@@ -130,7 +132,7 @@ std::expected<ClusterStatus, Problem> Cluster::status() {
   return list;
 }
 
-Done Cluster::kill(const Names& names, int signal) {
+Done LaunchedCluster::kill(const Names& names, int signal) {
   if (auto opened = open_existing(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
@@ -164,7 +166,7 @@ Done Cluster::kill(const Names& names, int signal) {
   return outcome;
 }
 
-Done Cluster::pause(const Names& names) {
+Done LaunchedCluster::pause(const Names& names) {
   if (auto opened = open_existing(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
@@ -178,7 +180,7 @@ Done Cluster::pause(const Names& names) {
   return {};
 }
 
-Done Cluster::resume(const Names& names) {
+Done LaunchedCluster::resume(const Names& names) {
   if (auto opened = open_existing(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
@@ -191,7 +193,7 @@ Done Cluster::resume(const Names& names) {
   return driver_->after_start(state_);
 }
 
-Done Cluster::start(const Names& names, std::chrono::milliseconds patience) {
+Done LaunchedCluster::start(const Names& names, std::chrono::milliseconds patience) {
   if (auto opened = open_existing(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
@@ -203,7 +205,7 @@ Done Cluster::start(const Names& names, std::chrono::milliseconds patience) {
   return wait_until_seen(*chosen, patience);
 }
 
-std::expected<std::vector<NodeRecord>, Problem> Cluster::nodes(const Names& names) {
+std::expected<std::vector<NodeRecord>, Problem> LaunchedCluster::nodes(const Names& names) {
   if (auto opened = open_existing(); !opened) return std::unexpected(opened.error());
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
@@ -214,7 +216,7 @@ std::expected<std::vector<NodeRecord>, Problem> Cluster::nodes(const Names& name
 
 // --- opening -------------------------------------------------------------------------------------
 
-Done Cluster::open() {
+Done LaunchedCluster::open() {
   if (is_open_) return {};
   if (auto locked = directory_.lock(); !locked) return locked;
   auto loaded = directory_.load();
@@ -224,7 +226,7 @@ Done Cluster::open() {
   return {};
 }
 
-Done Cluster::open_existing() {
+Done LaunchedCluster::open_existing() {
   if (!std::filesystem::exists(directory_.path())) {
     return std::unexpected(no_cluster(directory_.path()));
   }
@@ -234,7 +236,7 @@ Done Cluster::open_existing() {
 }
 
 /// For a cluster that is up its driver stands; only the first 'up' chooses.
-Done Cluster::choose_driver(std::optional<DriverKind> wanted) {
+Done LaunchedCluster::choose_driver(std::optional<DriverKind> wanted) {
   const DriverKind kind = wanted.value_or(state_.driver);
   if (!state_.nodes.empty()) {
     return kind == state_.driver ? use_driver() : std::unexpected(other_driver(kind));
@@ -251,7 +253,7 @@ Done Cluster::choose_driver(std::optional<DriverKind> wanted) {
 }
 
 /// The ports of a cluster that is up stand, too.
-Done Cluster::check_bases(const Shape& shape) const {
+Done LaunchedCluster::check_bases(const Shape& shape) const {
   const bool is_moved = shape.base_port.value_or(state_.base_port) != state_.base_port ||
                         shape.base_http.value_or(state_.base_http) != state_.base_http;
   if (state_.nodes.empty() || !is_moved) return {};
@@ -264,7 +266,7 @@ Done Cluster::check_bases(const Shape& shape) const {
           "stop it first with 'rollcall cluster down', or choose another directory with --dir"});
 }
 
-std::size_t Cluster::nodes_with_data() const {
+std::size_t LaunchedCluster::nodes_with_data() const {
   std::size_t count = 0;
   for (std::size_t index = 0; index < nodes_max; ++index) {
     std::error_code unknown;
@@ -275,7 +277,7 @@ std::size_t Cluster::nodes_with_data() const {
 }
 
 /// Who agreed before goes on with that, and needs most of those who agreed.
-void Cluster::tell_of_old_data() const {
+void LaunchedCluster::tell_of_old_data() const {
   const std::size_t old = nodes_with_data();
   if (old <= state_.nodes.size()) return;
   setup_.notice("an earlier cluster here had " + counted(old, "node") +
@@ -283,7 +285,7 @@ void Cluster::tell_of_old_data() const {
                 "removes their data");
 }
 
-Done Cluster::use_driver() {
+Done LaunchedCluster::use_driver() {
   driver_ = make_driver(state_.driver, {.directory = directory_.path(),
                                         .lock = directory_.lock_descriptor(),
                                         .notice = setup_.notice,
@@ -291,7 +293,7 @@ Done Cluster::use_driver() {
   return driver_->check();
 }
 
-Problem Cluster::other_driver(DriverKind wanted) const {
+Problem LaunchedCluster::other_driver(DriverKind wanted) const {
   return {
       .kind = Problem::Kind::usage,
       .what = "cluster up",

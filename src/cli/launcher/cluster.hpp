@@ -88,7 +88,7 @@ struct LossRequest {
 /// Errors:  Problem; the steps completed before it remain in effect and are recorded.
 /// Limits:  nodes_max agents.
 /// Threads: one. Commands of several programs on one directory run one after the other.
-class Cluster {
+class LaunchedCluster {
  public:
   struct Setup {
     std::filesystem::path directory;
@@ -98,7 +98,7 @@ class Cluster {
     Notice notice;
     FaultSetter set_faults = {};
   };
-  explicit Cluster(Setup setup);
+  explicit LaunchedCluster(Setup setup);
 
   /// Starts what is not running, resumes what is paused, heals the network, and waits until every
   /// agent lists every node as alive.

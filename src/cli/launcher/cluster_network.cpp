@@ -5,7 +5,7 @@
 
 namespace rollcall::launcher {
 
-Done Cluster::partition(const Names& groups) {
+Done LaunchedCluster::partition(const Names& groups) {
   if (auto opened = open_network(); !opened) return opened;
   auto parsed = parse_groups(groups, state_.names());
   if (!parsed) {
@@ -19,7 +19,7 @@ Done Cluster::partition(const Names& groups) {
   return set_faults();
 }
 
-Done Cluster::cut(const Names& from, const Names& to, Ways ways) {
+Done LaunchedCluster::cut(const Names& from, const Names& to, Ways ways) {
   if (auto opened = open_network(); !opened) return opened;
   const auto senders = pick(from);
   if (!senders) return std::unexpected(senders.error());
@@ -42,7 +42,7 @@ Done Cluster::cut(const Names& from, const Names& to, Ways ways) {
   return set_faults();
 }
 
-Done Cluster::lose(const Names& names, const LossRequest& loss) {
+Done LaunchedCluster::lose(const Names& names, const LossRequest& loss) {
   if (auto opened = open_network(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
@@ -52,7 +52,7 @@ Done Cluster::lose(const Names& names, const LossRequest& loss) {
   return set_faults();
 }
 
-Done Cluster::set_links(const Names& names, Link link) {
+Done LaunchedCluster::set_links(const Names& names, Link link) {
   if (auto opened = open_network(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
@@ -61,18 +61,18 @@ Done Cluster::set_links(const Names& names, Link link) {
 }
 
 /// Also where no fault is known: a launcher may have been interrupted between knowing and doing.
-Done Cluster::heal() {
+Done LaunchedCluster::heal() {
   if (auto opened = open_existing(); !opened) return opened;
   state_.faults = {};
   return set_faults();
 }
 
-Done Cluster::open_network() {
+Done LaunchedCluster::open_network() {
   if (auto opened = open_existing(); !opened) return opened;
   return driver_->check_faults(state_);
 }
 
-Done Cluster::set_faults() {
+Done LaunchedCluster::set_faults() {
   if (auto saved = directory_.save(state_); !saved) return saved;
   if (auto applied = driver_->apply_faults(state_); !applied) return applied;
   if (!state_.faults.any()) setup_.notice("the network has no faults");

@@ -8,7 +8,7 @@
 #include "cli/launcher/process.hpp"
 #include "cli/launcher/state.hpp"
 
-/// Small things that the files of Cluster share.
+/// Small things that the files of LaunchedCluster share.
 namespace rollcall::launcher {
 
 inline constexpr std::chrono::milliseconds poll_interval{5};

@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <array>
 #include <csignal>
-#include <cstdio>
 #include <deque>
+#include <format>
 #include <fstream>
 #include <system_error>
 #include <utility>
@@ -25,10 +24,7 @@ constexpr std::size_t seeds_per_agent = 3;
 constexpr std::size_t log_lines_shown = 5;
 
 std::string seconds_text(std::chrono::steady_clock::duration duration) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.2f s",
-                std::chrono::duration<double>(duration).count());
-  return text.data();
+  return std::format("{:.2f} s", std::chrono::duration<double>(duration).count());
 }
 
 const NodeRecord* first_ended(const std::vector<NodeRecord*>& nodes) {
@@ -65,7 +61,7 @@ Done check_ports(const std::vector<NodeRecord*>& nodes) {
 
 }  // namespace
 
-std::expected<std::vector<NodeRecord*>, Problem> Cluster::pick(const Names& names) {
+std::expected<std::vector<NodeRecord*>, Problem> LaunchedCluster::pick(const Names& names) {
   const Names all = state_.names();
   const auto expanded = names.empty() ? all : expand_names(names, all);
   if (!expanded) {
@@ -80,7 +76,7 @@ std::expected<std::vector<NodeRecord*>, Problem> Cluster::pick(const Names& name
 
 /// Brings hosts and network to what the state says. The state is saved before, so that what is
 /// made half-way can be found.
-Done Cluster::make_hosts() {
+Done LaunchedCluster::make_hosts() {
   if (auto saved = directory_.save(state_); !saved) return saved;
   const auto made = driver_->make_hosts(state_);
   if (!made) return std::unexpected(made.error());
@@ -94,7 +90,7 @@ Done Cluster::make_hosts() {
 }
 
 /// What runs was started without, and would have to be started anew.
-void Cluster::allow_faults() {
+void LaunchedCluster::allow_faults() {
   if (std::exchange(state_.allow_faults, true)) return;
   Names running;
   for (const NodeRecord& node : state_.nodes) {
@@ -105,7 +101,7 @@ void Cluster::allow_faults() {
 }
 
 /// Agents that run already speak in the open, and would not understand the new ones.
-Done Cluster::seal(const std::string& key) {
+Done LaunchedCluster::seal(const std::string& key) {
   if (!state_.key_file.empty()) return {};
   const bool is_up =
       std::ranges::any_of(state_.nodes, [](const NodeRecord& node) { return is_running(node); });
@@ -121,7 +117,7 @@ Done Cluster::seal(const std::string& key) {
   return {};
 }
 
-Done Cluster::resume_paused(const std::vector<NodeRecord*>& nodes) {
+Done LaunchedCluster::resume_paused(const std::vector<NodeRecord*>& nodes) {
   bool has_resumed = false;
   for (const NodeRecord* node : nodes) {
     if (state_of(node->process) != ProcessState::paused) continue;
@@ -132,7 +128,7 @@ Done Cluster::resume_paused(const std::vector<NodeRecord*>& nodes) {
   return has_resumed ? driver_->after_start(state_) : Done{};
 }
 
-Done Cluster::start_missing(const std::vector<NodeRecord*>& nodes) {
+Done LaunchedCluster::start_missing(const std::vector<NodeRecord*>& nodes) {
   if (auto free = check_ports(nodes); !free) return free;
   for (NodeRecord* node : nodes) {
     if (is_running(*node)) continue;
@@ -141,7 +137,7 @@ Done Cluster::start_missing(const std::vector<NodeRecord*>& nodes) {
   return {};
 }
 
-Done Cluster::start_node(NodeRecord& node) {
+Done LaunchedCluster::start_node(NodeRecord& node) {
   const std::filesystem::path data = directory_.node_path(node.name) / "data";
   std::error_code error;
   std::filesystem::create_directories(data, error);
@@ -185,7 +181,7 @@ Done Cluster::start_node(NodeRecord& node) {
 }
 
 /// Whether any node ever had an agent that took part in what is agreed.
-bool Cluster::has_run_before() const {
+bool LaunchedCluster::has_run_before() const {
   return std::ranges::any_of(state_.nodes, [this](const NodeRecord& node) {
     std::error_code unknown;
     return std::filesystem::exists(directory_.node_path(node.name) / "data" / "raft.db", unknown);
@@ -193,7 +189,7 @@ bool Cluster::has_run_before() const {
 }
 
 /// Those come first whom the node can reach; the others are for when it can again.
-std::vector<std::string> Cluster::running_seeds(const NodeRecord& except) const {
+std::vector<std::string> LaunchedCluster::running_seeds(const NodeRecord& except) const {
   std::vector<std::string> seeds;
   std::vector<std::string> beyond;
   for (const NodeRecord& node : state_.nodes) {
@@ -206,7 +202,7 @@ std::vector<std::string> Cluster::running_seeds(const NodeRecord& except) const 
 }
 
 /// Whom the agent should list as alive: itself, and who runs and can be reached.
-Names Cluster::expected_by(const NodeRecord& observer) const {
+Names LaunchedCluster::expected_by(const NodeRecord& observer) const {
   Names names;
   for (const NodeRecord& node : state_.nodes) {
     const bool is_up = state_of(node.process) == ProcessState::running;
@@ -218,12 +214,12 @@ Names Cluster::expected_by(const NodeRecord& observer) const {
   return names;
 }
 
-std::expected<AgentView, std::string> Cluster::ask(const NodeRecord& node) const {
+std::expected<AgentView, std::string> LaunchedCluster::ask(const NodeRecord& node) const {
   return within(node.network, [&] { return setup_.probe(node.api()); });
 }
 
-Done Cluster::wait_until_seen(const std::vector<NodeRecord*>& observers,
-                              std::chrono::milliseconds patience) {
+Done LaunchedCluster::wait_until_seen(const std::vector<NodeRecord*>& observers,
+                                      std::chrono::milliseconds patience) {
   const Clock::time_point begin = Clock::now();
   std::size_t seen = 0;
   std::deque<NodeRecord*> waiting(observers.begin(), observers.end());
@@ -254,7 +250,8 @@ Done Cluster::wait_until_seen(const std::vector<NodeRecord*>& observers,
   return {};
 }
 
-Done Cluster::stop(const std::vector<NodeRecord*>& nodes, std::chrono::milliseconds patience) {
+Done LaunchedCluster::stop(const std::vector<NodeRecord*>& nodes,
+                           std::chrono::milliseconds patience) {
   std::vector<NodeRecord*> leaving;
   for (NodeRecord* node : nodes) {
     if (send_signal(node->process, SIGTERM) != SignalResult::sent) continue;
@@ -288,15 +285,15 @@ Done Cluster::stop(const std::vector<NodeRecord*>& nodes, std::chrono::milliseco
               .todo = "run 'rollcall cluster down' again later"});
 }
 
-Problem Cluster::ended_early(const NodeRecord& node) const {
+Problem LaunchedCluster::ended_early(const NodeRecord& node) const {
   return {.what = node.name,
           .why = "ended with " + reap(node.process).value_or("unknown exit status"),
           .todo = "fix that and run 'rollcall cluster up' again, or run 'rollcall cluster down'",
           .details = log_tail(node)};
 }
 
-Problem Cluster::not_seen(const NodeRecord& node, const std::string& state,
-                          const std::string& waited) const {
+Problem LaunchedCluster::not_seen(const NodeRecord& node, const std::string& state,
+                                  const std::string& waited) const {
   return {.what = node.name,
           .why = state + ", " + waited +
                  (has_started_ ? " after the last start" : " after the first check"),
@@ -305,7 +302,7 @@ Problem Cluster::not_seen(const NodeRecord& node, const std::string& state,
           .details = log_tail(node)};
 }
 
-std::vector<std::string> Cluster::log_tail(const NodeRecord& node) const {
+std::vector<std::string> LaunchedCluster::log_tail(const NodeRecord& node) const {
   std::ifstream file(directory_.log_file(node.name));
   std::deque<std::string> lines;
   for (std::string line; std::getline(file, line);) {

@@ -14,7 +14,7 @@
 namespace rollcall::launcher {
 
 /// Provides the hosts of a cluster: everything that differs between loopback addresses and separate
-/// network namespaces. The processes on the hosts belong to Cluster.
+/// network namespaces. The processes on the hosts belong to LaunchedCluster.
 ///
 /// Commands are idempotent: they bring about the given state, and only do what is missing.
 ///

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <csignal>
 #include <cstring>
 #include <set>
 
+#include "base/numbers.hpp"
 #include "base/text.hpp"
 #include "cli/launcher/netns_plan.hpp"
 #include "system/os/libc.hpp"
@@ -180,10 +180,8 @@ std::string signal_name(int signal) {
 }
 
 std::optional<int> parse_signal(std::string_view text) {
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && end == text.data() + text.size()) {
-    return number >= 1 && number < NSIG ? std::optional(number) : std::nullopt;
+  if (const auto number = parse_number<int>(text)) {
+    return *number >= 1 && *number < NSIG ? number : std::nullopt;
   }
   std::string name;
   for (const char letter : text) {

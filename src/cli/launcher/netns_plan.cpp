@@ -3,9 +3,8 @@
 #include "cli/launcher/netns_plan.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
-#include <cstdio>
+#include <format>
 #include <system_error>
 
 #include <nlohmann/json.hpp>
@@ -84,9 +83,7 @@ std::string host_address(std::size_t index) {
 
 std::string hardware_address(std::size_t index) {
   const std::size_t host = index + 1;
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "02:00:0a:4d:%02zx:%02zx", host / octet, host % octet);
-  return text.data();
+  return std::format("02:00:0a:4d:{:02x}:{:02x}", host / octet, host % octet);
 }
 
 std::vector<Command> switch_commands(const std::string& prefix) {

@@ -3,13 +3,13 @@
 #include "cli/launcher/network_faults.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
-#include <cstdio>
+#include <format>
 #include <set>
 
 #include "base/phrases.hpp"
+#include "base/split.hpp"
 
 namespace rollcall::launcher {
 namespace {
@@ -28,19 +28,6 @@ bool is_cut(const NetworkFaults& faults, std::string_view from, std::string_view
       faults.cuts, [from, to](const Cut& cut) { return cut.from == from && cut.to == to; });
 }
 
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  for (std::size_t begin = 0; begin <= text.size();) {
-    const std::size_t end = std::min(text.find(separator, begin), text.size());
-    std::string_view part = text.substr(begin, end - begin);
-    part.remove_prefix(std::min(part.find_first_not_of(' '), part.size()));
-    part = part.substr(0, part.find_last_not_of(' ') + 1);
-    parts.emplace_back(part);
-    begin = end + 1;
-  }
-  return parts;
-}
-
 /// Appends what one part of a word means; false if it means nobody.
 bool append_range(std::string_view part, const Names& all, Names& to) {
   constexpr std::string_view dots = "..";
@@ -57,9 +44,7 @@ bool append_range(std::string_view part, const Names& all, Names& to) {
 }
 
 std::string percent_text(unsigned thousandths) {
-  std::array<char, 16> text{};
-  std::snprintf(text.data(), text.size(), "%g %%", thousandths / 10.0);
-  return text.data();
+  return std::format("{:g} %", thousandths / 10.0);
 }
 
 }  // namespace
@@ -118,7 +103,7 @@ std::optional<unsigned> parse_share(std::string_view text) {
 std::expected<Names, std::string> expand_names(const Names& words, const Names& all) {
   Names names;
   for (const std::string& word : words) {
-    for (const std::string& part : split(word, ',')) {
+    for (const std::string& part : split_list(word, ',')) {
       if (!append_range(part, all, names)) return std::unexpected(part);
     }
   }
@@ -129,7 +114,7 @@ std::expected<std::vector<Names>, std::string> parse_groups(const Names& words, 
   std::vector<Names> groups;
   std::set<std::string> seen;
   for (const std::string& word : words) {
-    for (const std::string& text : split(word, '|')) {
+    for (const std::string& text : split_list(word, '|')) {
       if (text.empty()) return std::unexpected("'" + word + "' has an empty group");
       auto group = expand_names({text}, all);
       if (!group) return std::unexpected("'" + group.error() + "' is not a node of the cluster");

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstring>
 #include <fstream>
@@ -17,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/address.hpp"
+#include "base/numbers.hpp"
 #include "base/whole_text.hpp"
 #include "cli/launcher/system.hpp"
 #include "system/os/pidfd.hpp"
@@ -51,10 +51,7 @@ std::vector<int> all_pids() {
   std::error_code error;
   for (std::filesystem::directory_iterator at("/proc", error), end; !error && at != end;
        at.increment(error)) {
-    const std::string name = at->path().filename();
-    int pid = 0;
-    const auto [stopped, problem] = std::from_chars(name.data(), name.data() + name.size(), pid);
-    if (problem == std::errc() && stopped == name.data() + name.size()) pids.push_back(pid);
+    if (const auto pid = parse_number<int>(at->path().filename().native())) pids.push_back(*pid);
   }
   return pids;
 }

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/lead/group_lead_memory.hpp"
 
-#include <charconv>
 #include <utility>
 
 #include "base/leading.hpp"
+#include "base/numbers.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::cli {
@@ -18,10 +18,10 @@ constexpr auto memory_ttl = std::chrono::hours(24);
 /// Nothing where somebody else has made a member of that name.
 std::optional<GoodRun> good_run(Tags meta) {
   const auto began = parse_time(meta["began"]);
-  const std::string& view = meta["view"];
+  const auto view = leading_number<std::uint64_t>(meta["view"]);
+  if (!began || !view) return std::nullopt;
   GoodRun run{.by = meta["by"]};
-  const auto read = std::from_chars(view.data(), view.data() + view.size(), run.view);
-  if (!began || read.ec != std::errc()) return std::nullopt;
+  run.view = *view;
   run.began = *began;
   return run;
 }

@@ -226,7 +226,7 @@ void AgentWatch::follow(const std::stop_token& stop) {
     since = index_;
   }
   // The address was read before, or nobody would listen.
-  const client::Client agent = client_of(agent_, "monitor").value();
+  const client::ApiClient agent = client_of(agent_, "monitor").value();
   const auto end =
       agent.follow(api::follow_events, {.query = {{"since", std::to_string(since)}}, .stop = stop},
                    {}, [this](const http::StreamEvent& event) {

@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/monitor/details.hpp"
 
+#include <format>
 #include <utility>
-
-#include <fmt/format.h>
 
 namespace rollcall::cli::monitor {
 namespace {
@@ -51,7 +50,7 @@ class DetailLines {
 
 std::string rtt_text(const SeenMember& member) {
   if (!member.rtt_ms) return "-";
-  return fmt::format("{:.{}f} ms", *member.rtt_ms, *member.rtt_ms < 10 ? 2 : 0);
+  return std::format("{:.{}f} ms", *member.rtt_ms, *member.rtt_ms < 10 ? 2 : 0);
 }
 
 std::vector<terminal::ScreenLine> details_of(const SeenMember& member, const Picture& picture,

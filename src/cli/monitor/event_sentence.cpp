@@ -4,10 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <string_view>
 #include <utility>
-
-#include <fmt/format.h>
 
 namespace rollcall::cli::monitor {
 namespace {
@@ -33,7 +32,7 @@ std::string settings_sentence(const api::SettingsEvent& settings) {
   std::string text = "settings changed";
   std::string separator = ": ";
   for (const auto& [name, from, to] : settings.changes) {
-    text += fmt::format("{}{} from {} to {}", std::exchange(separator, ", "), name, from, to);
+    text += std::format("{}{} from {} to {}", std::exchange(separator, ", "), name, from, to);
   }
   return text;
 }
@@ -41,7 +40,7 @@ std::string settings_sentence(const api::SettingsEvent& settings) {
 std::string view_sentence(const api::LeaderEvent& event) {
   if (!event.view || event.leader.empty()) return "the cluster has no leader";
   const View& view = **event.view;
-  return fmt::format("view {} ({}), led by {}", view.number, view.cause, event.leader);
+  return std::format("view {} ({}), led by {}", view.number, view.cause, event.leader);
 }
 
 }  // namespace
@@ -59,7 +58,7 @@ Sentence sentence_of(const api::Event& event) {
     return {.text = std::move(text), .paint = known->paint};
   }
   if (const auto& user = event.user) {
-    return {.text = fmt::format("{} sent the event {} {}", name, user->name, user->payload)};
+    return {.text = std::format("{} sent the event {} {}", name, user->name, user->payload)};
   }
   if (event.settings) return {.text = settings_sentence(*event.settings)};
   if (!message.empty()) {

@@ -3,10 +3,9 @@
 #include "cli/monitor/picture.hpp"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 #include <variant>
-
-#include <fmt/format.h>
 
 #include "cli/output/leftovers.hpp"
 
@@ -24,7 +23,7 @@ SeenMember member_of(const Member& told) {
   if (told.since != WallTime{}) member.since = told.since;
   if (told.rtt) member.rtt_ms = std::chrono::duration<double, std::milli>(*told.rtt).count();
   for (const auto& [key, value] : told.tags) {
-    member.tags.push_back(fmt::format("{}={}", key, value));
+    member.tags.push_back(std::format("{}={}", key, value));
   }
   return member;
 }
@@ -108,7 +107,7 @@ struct NewsTaker {
             {.member = one.member,
              .name = service.service,
              .health = std::string(to_text(one.health)),
-             .address = one.port == 0 ? one.address : fmt::format("{}:{}", one.address, one.port),
+             .address = one.port == 0 ? one.address : std::format("{}:{}", one.address, one.port),
              .note = one.note});
       }
     }

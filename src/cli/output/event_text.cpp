@@ -3,11 +3,10 @@
 #include "cli/output/event_text.hpp"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
+#include "base/phrases.hpp"
 #include "client/api/types/events.hpp"
 #include "system/terminal/text.hpp"
 
@@ -23,19 +22,19 @@ terminal::Paint paint_of_event(const std::string& type) {
 
 /// "version 3 to 4: detector pingack to gossip, suspicion-time auto to 1s"
 std::string settings_text(const api::SettingsEvent& settings) {
-  std::string text = fmt::format("version {} to {}", settings.from.number, settings.to.number);
+  std::string text = std::format("version {} to {}", settings.from.number, settings.to.number);
   if (settings.scope == SettingsScope::local) text += ", here alone";
   std::string separator = ": ";
   for (const auto& [name, from, to] : settings.changes) {
-    text += fmt::format("{}{} {} to {}", std::exchange(separator, ", "), name, from, to);
+    text += std::format("{}{} {} to {}", std::exchange(separator, ", "), name, from, to);
   }
   return text;
 }
 
 /// "view 7 (joined), led by n1: n1, n2"
 std::string view_text(const View& view) {
-  return fmt::format("view {} ({}), led by {}{}{}", view.number, view.cause, view.leader,
-                     view.members.empty() ? "" : ": ", fmt::join(view.members, ", "));
+  return std::format("view {} ({}), led by {}{}{}", view.number, view.cause, view.leader,
+                     view.members.empty() ? "" : ": ", joined(view.members));
 }
 
 std::string padded(const std::string& text, std::size_t columns) {
@@ -57,7 +56,7 @@ std::string event_line(const std::string& data, terminal::Colours colours) {
   if (event.user) message = event.user->name + " " + event.user->payload;
 
   std::string line = terminal::clock_text(event.time) + "  ";
-  line += padded(fmt::format("#{}", event.index), index_columns) + "  ";
+  line += padded(std::format("#{}", event.index), index_columns) + "  ";
   line += terminal::painted(padded(printable(event.type), type_columns), paint_of_event(event.type),
                             colours) +
           "  ";

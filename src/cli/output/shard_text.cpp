@@ -3,9 +3,8 @@
 #include "cli/output/shard_text.hpp"
 
 #include <algorithm>
+#include <format>
 #include <map>
-
-#include <fmt/format.h>
 
 #include "base/phrases.hpp"
 #include "cli/output/group_name.hpp"
@@ -41,18 +40,18 @@ terminal::Cell stuck_cell(std::uint32_t asked, Duration stuck_for) {
 }
 
 terminal::Cell red_unless_zero(std::uint32_t count) {
-  return {fmt::to_string(count), count > 0 ? terminal::Paint::red : terminal::Paint::none};
+  return {std::to_string(count), count > 0 ? terminal::Paint::red : terminal::Paint::none};
 }
 
 /// A line, or nothing if the worker needs no attention.
 std::string advice_on_worker(const std::string& group, const ShardMap::Worker& worker) {
   if (worker.state == ShardMap::WorkerState::condemned) {
-    return fmt::format(
+    return std::format(
         "{} was removed, or did not release its shards in time. They move when its lease ends.\n",
         worker.id);
   }
   if (worker.asked == 0 || worker.stuck_for < stuck_time_min) return "";
-  return fmt::format(
+  return std::format(
       "{0} has released nothing for {1}, and is condemned when its hand-over time is up. Restart "
       "it, or condemn it now: rollcall group remove {2} {0}\n",
       worker.id, terminal::age_text(worker.stuck_for), group_argument(group));
@@ -68,10 +67,10 @@ std::string ranges_text(const std::vector<std::uint32_t>& numbers) {
     const std::uint32_t first = numbers[next++];
     std::uint32_t last = first;
     while (next < numbers.size() && numbers[next] == last + 1) last = numbers[next++];
-    ranges.push_back(first == last ? fmt::to_string(first) : fmt::format("{}-{}", first, last));
+    ranges.push_back(first == last ? std::to_string(first) : std::format("{}-{}", first, last));
   }
   const std::size_t rest = numbers.size() - next;
-  return joined(ranges, ",") + (rest == 0 ? "" : fmt::format(" and {} more", rest));
+  return joined(ranges, ",") + (rest == 0 ? "" : std::format(" and {} more", rest));
 }
 
 const ShardMap::Worker* find_worker(const ShardMap& map, const std::string& id) {
@@ -90,10 +89,10 @@ std::string shard_groups_text(const api::ShardSummaries& list, terminal::Colours
                          {"STUCK", right},
                          {"MOVES", right}});
   for (const api::ShardSummary& one : list.groups) {
-    table.add({shown_group(one.group), fmt::to_string(one.shards), red_unless_zero(one.unowned),
-               fmt::to_string(one.workers), red_unless_zero(one.condemned),
-               fmt::to_string(one.asked), stuck_cell(one.asked, one.stuck_ms),
-               fmt::to_string(one.moves)});
+    table.add({shown_group(one.group), std::to_string(one.shards), red_unless_zero(one.unowned),
+               std::to_string(one.workers), red_unless_zero(one.condemned),
+               std::to_string(one.asked), stuck_cell(one.asked, one.stuck_ms),
+               std::to_string(one.moves)});
   }
   return table.text(colours);
 }
@@ -115,13 +114,13 @@ std::string workers_text(const ShardMap& map, terminal::Colours colours) {
   std::string advice;
   for (const ShardMap::Worker& worker : map.workers) {
     table.add({worker.id, worker_state_cell(worker.state), address_cell(worker),
-               fmt::to_string(worker.shards), ranges_text(owned[worker.id]),
+               std::to_string(worker.shards), ranges_text(owned[worker.id]),
                ranges_text(asked[worker.id]), stuck_cell(worker.asked, worker.stuck_for)});
     advice += advice_on_worker(map.group, worker);
   }
   if (const auto& unowned = owned[""]; !unowned.empty()) {
     advice +=
-        fmt::format("No owner for {} ({}), because no worker is active. Start or resume one.\n",
+        std::format("No owner for {} ({}), because no worker is active. Start or resume one.\n",
                     counted(unowned.size(), "shard"), ranges_text(unowned));
   }
   return table.text(colours) + (advice.empty() ? "" : "\n" + advice);
@@ -135,9 +134,9 @@ std::string shards_text(const ShardMap& map, const std::vector<ShardMap::Shard>&
                          {"TOKEN", terminal::Align::right},
                          {"STATE"}});
   for (const ShardMap::Shard& shard : shards) {
-    const std::string number = fmt::to_string(shard.shard);
+    const std::string number = std::to_string(shard.shard);
     if (const ShardMap::Worker* const owner = find_worker(map, shard.owner)) {
-      table.add({number, owner->id, address_cell(*owner), fmt::to_string(shard.token),
+      table.add({number, owner->id, address_cell(*owner), std::to_string(shard.token),
                  shard.is_asked ? terminal::Cell("asked", terminal::Paint::yellow)
                                 : terminal::Cell("owned")});
     } else {

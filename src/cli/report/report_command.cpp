@@ -68,7 +68,7 @@ terminal::Outcome<void> run_command(const std::vector<std::string>& command,
 }
 
 /// A cluster of `rollcall cluster`, which says on stderr what it does.
-launcher::Cluster own_cluster(const Options& options) {
+launcher::LaunchedCluster own_cluster(const Options& options) {
   return open_cluster(options.cluster, std::cerr);
 }
 

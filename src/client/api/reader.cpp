@@ -3,13 +3,13 @@
 #include "client/api/reader.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
 
+#include "base/numbers.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 
@@ -72,10 +72,7 @@ std::optional<std::uint64_t> Reader::whole_number() const {
   if (const auto* whole = json_.as<std::uint64_t>()) return *whole;
   const auto digits = text();
   if (source_ != Source::configuration || !digits) return std::nullopt;
-  std::uint64_t value = 0;
-  const char* const end = digits->data() + digits->size();
-  const auto [stopped, error] = std::from_chars(digits->data(), end, value);
-  return error == std::errc() && stopped == end ? std::optional(value) : std::nullopt;
+  return parse_number<std::uint64_t>(*digits);
 }
 
 std::optional<std::int64_t> Reader::integer() const {

@@ -17,6 +17,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/numbers.hpp"
 #include "system/os/pidfd.hpp"
 #include "system/os/unique_fd.hpp"
 
@@ -26,10 +27,8 @@ namespace {
 /// As proc(5) numbers them.
 enum class StatField : std::uint8_t { pid = 1, parent = 4, group = 5, argv = 48, argv_end = 49 };
 
-std::int64_t leading_number(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+std::int64_t number_or_zero(std::string_view text) {
+  return leading_number<std::int64_t>(text).value_or(0);
 }
 
 /// An open /proc/PID. It names the same process even after the pid has been reused.
@@ -51,7 +50,7 @@ class ProcEntry {
     // The second field is the name, which may contain spaces and parentheses.
     if (field != StatField::pid) text.remove_prefix(text.rfind(')') + 1);
     for (int i = 2; i < static_cast<int>(field); ++i) text.remove_prefix(text.find(' ') + 1);
-    return leading_number(text);
+    return number_or_zero(text);
   }
 
   [[nodiscard]] bool descends_from(std::int64_t ancestor) const {
@@ -83,7 +82,7 @@ void for_each_pid(Visit visit) {
     if (size <= 0) return;
     for (const char* next = buffer.data(); next < buffer.data() + size;) {
       const auto* const entry = reinterpret_cast<const dirent64*>(next);
-      if (const auto pid = leading_number(entry->d_name); pid > 0) visit(static_cast<pid_t>(pid));
+      if (const auto pid = number_or_zero(entry->d_name); pid > 0) visit(static_cast<pid_t>(pid));
       next += entry->d_reclen;
     }
   }

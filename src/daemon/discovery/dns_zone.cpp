@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 #include "base/phrases.hpp"
 
 namespace rollcall::discovery {
@@ -37,20 +37,13 @@ bool has_label(const Service& service, std::string_view tag) {
       service.tags, [tag](const std::string& one) { return equals_ignoring_case(one, tag); });
 }
 
-std::optional<std::uint8_t> parse_byte(std::string_view text, int base) {
-  std::uint8_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, base);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 /// The address that 8 or 32 hexadecimal digits spell.
 std::optional<Address> parse_digits(std::string_view digits) {
   if (digits.size() != v4_digits && digits.size() != v6_digits) return std::nullopt;
   Address address = Address::v4(0, 0, 0, 0, 0);
   std::size_t at = address.ip.size() - digits.size() / 2;
   for (; !digits.empty(); digits.remove_prefix(2)) {
-    const auto byte = parse_byte(digits.substr(0, 2), hexadecimal);
+    const auto byte = parse_number<std::uint8_t>(digits.substr(0, 2), hexadecimal);
     if (!byte) return std::nullopt;
     address.ip.at(at++) = *byte;
   }
@@ -73,7 +66,7 @@ std::optional<Address> parse_reverse(const DnsName& name) {
   if (name.size() == v4_labels + 2 && ends_with(name, {"in-addr", "arpa"})) {
     Address address = Address::v4(0, 0, 0, 0, 0);
     for (std::size_t i = 0; i < v4_labels; ++i) {
-      const auto byte = parse_byte(name[i], decimal);
+      const auto byte = parse_number<std::uint8_t>(name[i], decimal);
       if (!byte) return std::nullopt;
       address.ip.at(address.ip.size() - 1 - i) = *byte;
     }

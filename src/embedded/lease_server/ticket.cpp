@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "base/ids.hpp"
+#include "base/numbers.hpp"
 #include "protocol/registry/limits.hpp"
 
 namespace rollcall::lease_server {
@@ -43,7 +44,7 @@ std::optional<Ticket> parse_ticket(std::string_view text, std::string_view group
     const std::size_t dash = rest.find('-');
     if (dash == std::string_view::npos) return std::nullopt;
     rest.remove_prefix(dash + 1);
-    std::from_chars(rest.data(), rest.data() + rest.size(), field, ticket_radix);
+    field = take_number<std::uint64_t>(rest, ticket_radix).value_or(0);
   }
   const Ticket ticket{fields[0], fields[1], fields[2],
                       Duration(static_cast<Duration::rep>(fields[3]))};

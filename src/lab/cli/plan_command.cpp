@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <cstdio>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -17,6 +16,7 @@
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
+#include "base/numbers.hpp"
 #include "base/text.hpp"
 #include "lab/cli/commands.hpp"
 #include "lab/plan.hpp"
@@ -52,24 +52,17 @@ terminal::Failure flag_misuse(const std::string& flag, const std::string& found,
           .todo = "allowed: " + allowed};
 }
 
-std::optional<double> parse_number(std::string_view text) {
-  double number = 0;
-  const auto [stopped, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || stopped != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 /// A share ("0.05") or a percentage ("5%").
 std::optional<double> parse_share(std::string_view text) {
-  if (!text.ends_with('%')) return parse_number(text);
-  const auto percent = parse_number(text.substr(0, text.size() - 1));
+  if (!text.ends_with('%')) return parse_number<double>(text);
+  const auto percent = parse_number<double>(text.substr(0, text.size() - 1));
   return percent ? std::optional(*percent / 100) : std::nullopt;
 }
 
 /// A duration; a bare number is taken in the unit that the flag's help names.
 std::optional<Duration> parse_in(std::string_view text, Duration unit) {
   if (const auto duration = parse_duration(text)) return duration;
-  const auto number = parse_number(text);
+  const auto number = parse_number<double>(text);
   if (!number || *number < 0 || *number > 1e9) return std::nullopt;
   return scaled(unit, *number);
 }
@@ -148,10 +141,8 @@ terminal::Outcome<PlanQuestion> question_of(const PlanOptions& options) {
 
 /// Three digits: a prediction has no more; but numbers that people read, not powers of ten.
 std::string digits(double number) {
-  std::array<char, 32> text{};
   const bool is_large = number >= 1000 && number < 1e9;
-  std::snprintf(text.data(), text.size(), is_large ? "%.0f" : "%.3g", number);
-  return text.data();
+  return is_large ? std::format("{:.0f}", number) : std::format("{:.3g}", number);
 }
 
 std::string time_text(Duration time) {

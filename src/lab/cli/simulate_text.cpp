@@ -3,8 +3,7 @@
 #include "lab/cli/simulate_text.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
+#include <format>
 #include <iostream>
 
 namespace rollcall::lab::cli {
@@ -12,9 +11,7 @@ namespace rollcall::lab::cli {
 using namespace std::chrono_literals;
 
 std::string decimals(double number, int digits) {
-  std::array<char, 64> text{};
-  std::snprintf(text.data(), text.size(), "%.*f", digits, number);
-  return text.data();
+  return std::format("{:.{}f}", number, digits);
 }
 
 std::string to_text_short(Duration duration) {

@@ -16,8 +16,8 @@
 namespace rollcall::consensus {
 namespace {
 
-using Reader = raft::Reader;
-using Writer = raft::Writer;
+using Reader = raft::FrameReader;
+using Writer = raft::FrameWriter;
 
 enum class Kind : std::uint8_t {
   raft = 1,

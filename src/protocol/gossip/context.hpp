@@ -48,7 +48,7 @@ struct Context {
   FlapDamping flaps;
   WrongProofs wrong_proofs;
   RttEstimator rtt;
-  Routes routes{*this};
+  PeerRoutes routes{*this};
   /// Whom pick_live() prefers while datagrams go over links. They may have ended since.
   std::vector<Slot> partners;
   Phase phase = Phase::starting;

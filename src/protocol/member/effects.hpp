@@ -126,7 +126,7 @@ using Effect =
 /// Order: the member's are performed first, so that datagrams leave under the new keys; Persist and
 ///        PublishPeers may come last. Of the node's, the member has already handled FactsTold,
 ///        CommandDone and those that persist.
-class Effects : public gossip::Effects {
+class MemberEffects : public gossip::Effects {
  public:
   std::vector<Effect> own;
 };

@@ -3,8 +3,8 @@
 #include "protocol/member/extension.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/numbers.hpp"
 #include "protocol/wire/datagram.hpp"
 #include "protocol/wire/stream.hpp"
 
@@ -33,8 +33,7 @@ std::string Context::deadline_text(Instant deadline) const {
 
 Instant Context::deadline_in(std::string_view text, Duration longest) const {
   constexpr std::chrono::milliseconds unit(1);
-  std::int64_t deadline = 0;
-  std::from_chars(text.data(), text.data() + text.size(), deadline);
+  const std::int64_t deadline = leading_number<std::int64_t>(text).value_or(0);
   const std::int64_t present = (now.time_since_epoch() + epoch) / unit;
   return now + (std::clamp(deadline, present, present + longest / unit) - present) * unit;
 }

@@ -62,7 +62,7 @@ class Context {
   Instant now{};
   /// The wall clock, less the monotonic one.
   Duration epoch{};
-  Effects* effects = nullptr;
+  MemberEffects* effects = nullptr;
   Persister persister;
 
  private:

@@ -59,7 +59,7 @@ void LocalMember::set_wall_clock(Instant now, WallTime wall_time) {
 
 /// Extensions may give the node commands, whose effects are looked at in turn.
 template <class Input>
-void LocalMember::handle(Instant now, Effects& effects, Input input) {
+void LocalMember::handle(Instant now, MemberEffects& effects, Input input) {
   context_.now = now;
   context_.effects = &effects;
   std::size_t next = effects.list().size();
@@ -135,21 +135,22 @@ std::vector<gossip::Slot> LocalMember::take_changed_members() {
 
 // --- Inputs ----------------------------------------------------------------------------------
 
-void LocalMember::start(Instant now, Effects& effects) {
+void LocalMember::start(Instant now, MemberEffects& effects) {
   handle(now, effects, [&] {
     node_.start(now, effects);
     for (Extension* const extension : extensions_) extension->start();
   });
 }
 
-void LocalMember::stop(Instant now, Effects& effects) {
+void LocalMember::stop(Instant now, MemberEffects& effects) {
   context_.now = now;
   context_.effects = &effects;
   services_.stop();
   for (Persist& value : context_.persister.stop()) context_.add(std::move(value));
 }
 
-void LocalMember::on_command(CommandId id, const Command& command, Instant now, Effects& effects) {
+void LocalMember::on_command(CommandId id, const Command& command, Instant now,
+                             MemberEffects& effects) {
   handle(now, effects, [&] {
     for (Extension* const extension : extensions_) {
       if (extension->on_command(id, command)) return;
@@ -161,7 +162,7 @@ void LocalMember::on_command(CommandId id, const Command& command, Instant now, 
   });
 }
 
-void LocalMember::on_stored(const WriteResult& result, Instant now, Effects& effects) {
+void LocalMember::on_stored(const WriteResult& result, Instant now, MemberEffects& effects) {
   handle(now, effects, [&] {
     const Persist& value = context_.persister.writing();
     for (Extension* const extension : extensions_) extension->on_stored(value, result);
@@ -180,7 +181,7 @@ void LocalMember::on_stored(const WriteResult& result, Instant now, Effects& eff
   });
 }
 
-void LocalMember::on_deadline(Instant now, Effects& effects) {
+void LocalMember::on_deadline(Instant now, MemberEffects& effects) {
   handle(now, effects, [&] {
     if (now >= node_.next_deadline()) node_.on_deadline(now, effects);
     for (Extension* const extension : extensions_) extension->on_deadline();
@@ -188,22 +189,22 @@ void LocalMember::on_deadline(Instant now, Effects& effects) {
   });
 }
 
-void LocalMember::on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
-                              gossip::LinkId link) {
+void LocalMember::on_datagram(const Address& from, Bytes datagram, Instant now,
+                              MemberEffects& effects, gossip::LinkId link) {
   handle(now, effects, [&] { node_.on_datagram(from, datagram, now, effects, link); });
 }
 
-void LocalMember::on_link(const gossip::LinkNews& news, Instant now, Effects& effects) {
+void LocalMember::on_link(const gossip::LinkNews& news, Instant now, MemberEffects& effects) {
   handle(now, effects, [&] { node_.on_link(news, now, effects); });
 }
 
 void LocalMember::on_unreachable(const Address& to, gossip::Unreachable what, Instant now,
-                                 Effects& effects) {
+                                 MemberEffects& effects) {
   handle(now, effects, [&] { node_.on_unreachable(to, what, now, effects); });
 }
 
 void LocalMember::on_request(gossip::StreamId id, const Address& from, Bytes frame, Instant now,
-                             Effects& effects) {
+                             MemberEffects& effects) {
   handle(now, effects, [&] {
     if (wire::is_question(frame)) return query_server_.on_request(id, frame, handshake_);
     node_.on_request(id, from, frame, now, effects);
@@ -211,14 +212,14 @@ void LocalMember::on_request(gossip::StreamId id, const Address& from, Bytes fra
 }
 
 void LocalMember::on_stream_closed(gossip::StreamId id, gossip::CloseReason reason, Instant now,
-                                   Effects& effects) {
+                                   MemberEffects& effects) {
   handle(now, effects, [&] {
     if (!query_server_.close(id)) node_.on_stream_closed(id, reason, now, effects);
   });
 }
 
 void LocalMember::on_exchange_reply(gossip::ExchangeId id, Bytes frame, Instant now,
-                                    Effects& effects) {
+                                    MemberEffects& effects) {
   handle(now, effects, [&] {
     if (is_query(id)) return query_client_.on_reply(id, frame, handshake_);
     node_.on_exchange_reply(id, frame, now, effects);
@@ -226,28 +227,29 @@ void LocalMember::on_exchange_reply(gossip::ExchangeId id, Bytes frame, Instant 
 }
 
 void LocalMember::on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error,
-                                     Instant now, Effects& effects) {
+                                     Instant now, MemberEffects& effects) {
   handle(now, effects, [&] {
     if (is_query(id)) return query_client_.on_failed(id, error);
     node_.on_exchange_failed(id, error, now, effects);
   });
 }
 
-void LocalMember::on_watch_opened(gossip::WatchId id, Bytes frame, Instant now, Effects& effects) {
+void LocalMember::on_watch_opened(gossip::WatchId id, Bytes frame, Instant now,
+                                  MemberEffects& effects) {
   handle(now, effects, [&] { node_.on_watch_opened(id, frame, now, effects); });
 }
 
 void LocalMember::on_watch_closed(gossip::WatchId id, gossip::CloseReason reason, Instant now,
-                                  Effects& effects) {
+                                  MemberEffects& effects) {
   handle(now, effects, [&] { node_.on_watch_closed(id, reason, now, effects); });
 }
 
 void LocalMember::on_resolved(gossip::ResolveId id, std::span<const Address> addresses,
-                              gossip::ResolveError error, Instant now, Effects& effects) {
+                              gossip::ResolveError error, Instant now, MemberEffects& effects) {
   handle(now, effects, [&] { node_.on_resolved(id, addresses, error, now, effects); });
 }
 
-void LocalMember::on_hosts(std::span<const HostPort> hosts, Instant now, Effects& effects) {
+void LocalMember::on_hosts(std::span<const HostPort> hosts, Instant now, MemberEffects& effects) {
   handle(now, effects, [&] { node_.on_hosts(hosts, now, effects); });
 }
 

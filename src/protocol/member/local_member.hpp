@@ -73,32 +73,33 @@ class LocalMember {
   /// People and programs set the wall clock. Call it before inputs, as often as is convenient.
   void set_wall_clock(Instant now, WallTime wall_time);
 
-  void start(Instant now, Effects& effects);
+  void start(Instant now, MemberEffects& effects);
   /// The last input. Commands that wait for the disk fail, and what is not stored yet is asked to
   /// be, without an on_stored().
-  void stop(Instant now, Effects& effects);
+  void stop(Instant now, MemberEffects& effects);
 
-  void on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
+  void on_datagram(const Address& from, Bytes datagram, Instant now, MemberEffects& effects,
                    gossip::LinkId link = gossip::LinkId::none);
-  void on_link(const gossip::LinkNews& news, Instant now, Effects& effects);
-  void on_unreachable(const Address& to, gossip::Unreachable what, Instant now, Effects& effects);
+  void on_link(const gossip::LinkNews& news, Instant now, MemberEffects& effects);
+  void on_unreachable(const Address& to, gossip::Unreachable what, Instant now,
+                      MemberEffects& effects);
   void on_request(gossip::StreamId id, const Address& from, Bytes frame, Instant now,
-                  Effects& effects);
+                  MemberEffects& effects);
   void on_stream_closed(gossip::StreamId id, gossip::CloseReason reason, Instant now,
-                        Effects& effects);
-  void on_exchange_reply(gossip::ExchangeId id, Bytes frame, Instant now, Effects& effects);
+                        MemberEffects& effects);
+  void on_exchange_reply(gossip::ExchangeId id, Bytes frame, Instant now, MemberEffects& effects);
   void on_exchange_failed(gossip::ExchangeId id, gossip::ExchangeError error, Instant now,
-                          Effects& effects);
-  void on_watch_opened(gossip::WatchId id, Bytes frame, Instant now, Effects& effects);
+                          MemberEffects& effects);
+  void on_watch_opened(gossip::WatchId id, Bytes frame, Instant now, MemberEffects& effects);
   void on_watch_closed(gossip::WatchId id, gossip::CloseReason reason, Instant now,
-                       Effects& effects);
+                       MemberEffects& effects);
   void on_resolved(gossip::ResolveId id, std::span<const Address> addresses,
-                   gossip::ResolveError error, Instant now, Effects& effects);
-  void on_hosts(std::span<const HostPort> hosts, Instant now, Effects& effects);
-  void on_command(CommandId id, const Command& command, Instant now, Effects& effects);
+                   gossip::ResolveError error, Instant now, MemberEffects& effects);
+  void on_hosts(std::span<const HostPort> hosts, Instant now, MemberEffects& effects);
+  void on_command(CommandId id, const Command& command, Instant now, MemberEffects& effects);
   /// The Persist that was asked for last has ended.
-  void on_stored(const WriteResult& result, Instant now, Effects& effects);
-  void on_deadline(Instant now, Effects& effects);
+  void on_stored(const WriteResult& result, Instant now, MemberEffects& effects);
+  void on_deadline(Instant now, MemberEffects& effects);
   [[nodiscard]] Instant next_deadline() const { return next_deadline_; }
 
   /// What the encrypted stream of the next on_request() or on_exchange_reply() began with, for
@@ -138,7 +139,7 @@ class LocalMember {
 
  private:
   template <class Input>
-  void handle(Instant now, Effects& effects, Input input);
+  void handle(Instant now, MemberEffects& effects, Input input);
   void on_node_effect(const gossip::Effect& effect);
   void on_node_answer(const gossip::CommandDone& done);
   void warn_of_failed_joins();

@@ -119,7 +119,7 @@ class LocalMemberTest : public testing::Test {
 
   Instant now_{std::chrono::hours(1000)};
   std::optional<LocalMember> member_;
-  Effects effects_;
+  MemberEffects effects_;
   ServiceRows disk_;
   Services configured_;
   std::optional<Persist> writing_;

@@ -11,6 +11,7 @@
 #include <sodium.h>
 
 #include "base/check.hpp"
+#include "base/trim.hpp"
 #include "protocol/seal/base64.hpp"
 #include "protocol/seal/little_endian.hpp"
 #include "protocol/seal/text_lines.hpp"
@@ -100,10 +101,10 @@ struct Line {
 std::vector<Line> lines_in(std::string_view text) {
   std::vector<Line> lines;
   for (std::size_t number = 1; !text.empty(); ++number) {
-    const std::string_view line = trimmed(take_line(text));
+    const std::string_view line = trim(take_line(text));
     if (is_comment(line)) continue;
     const std::size_t end = std::min(line.find_first_of(" \t"), line.size());
-    lines.push_back({number, line.substr(0, end), trimmed(line.substr(end))});
+    lines.push_back({number, line.substr(0, end), trim(line.substr(end))});
   }
   return lines;
 }

@@ -3,8 +3,7 @@
 #include "protocol/seal/key_ring.hpp"
 
 #include <algorithm>
-#include <charconv>
-#include <cstdio>
+#include <format>
 #include <iterator>
 #include <optional>
 #include <system_error>
@@ -12,6 +11,8 @@
 #include <sodium.h>
 
 #include "base/check.hpp"
+#include "base/numbers.hpp"
+#include "base/trim.hpp"
 #include "protocol/seal/base64.hpp"
 #include "protocol/seal/text_lines.hpp"
 
@@ -101,7 +102,7 @@ std::expected<KeyRing, std::string> KeyRing::parse(std::string_view text,
   std::size_t number = 0;
   while (!text.empty()) {
     ++number;
-    const std::string_view line = trimmed(take_line(text));
+    const std::string_view line = trim(take_line(text));
     if (is_comment(line)) continue;
     const auto key = read_key(line, cluster);
     if (!key) {
@@ -143,7 +144,7 @@ std::string KeyRing::file_text(std::string_view before) const {
   std::string text;
   while (!before.empty()) {
     const std::string_view line = take_line(before);
-    if (is_comment(trimmed(line))) text.append(line).append("\n");
+    if (is_comment(trim(line))) text.append(line).append("\n");
   }
   for (const Key& key : keys_) {
     text.append(key.is_open() ? std::string(open_text) : secret_text(key.itself)).append("\n");
@@ -166,20 +167,14 @@ void wipe(std::string& text) {
 }
 
 std::string key_id_text(std::uint32_t id) {
-  if (id == 0) return std::string(open_text);
-  std::array<char, 9> text{};
-  static_cast<void>(std::snprintf(text.data(), text.size(), "%08x", id));
-  return text.data();
+  return id == 0 ? std::string(open_text) : std::format("{:08x}", id);
 }
 
 std::optional<std::uint32_t> parse_key_id(std::string_view text) {
   if (text == open_text) return 0;
   constexpr std::size_t digits = 8;
-  std::uint32_t id = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id, 16);
-  const bool is_whole = error == std::errc{} && end == text.data() + text.size();
-  if (!is_whole || text.size() != digits || id == 0) return std::nullopt;
-  return id;
+  const auto id = parse_number<std::uint32_t>(text, 16);
+  return text.size() == digits && id != 0U ? id : std::nullopt;
 }
 
 }  // namespace rollcall::seal

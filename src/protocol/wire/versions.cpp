@@ -2,30 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/wire/versions.hpp"
 
-#include <charconv>
 #include <optional>
 
+#include "base/numbers.hpp"
 #include "base/releases.hpp"
 
 namespace rollcall::wire {
-namespace {
-
-std::optional<std::uint8_t> parse_version(std::string_view text) {
-  std::uint8_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [at, error] = std::from_chars(text.data(), end, number);
-  if (text.empty() || error != std::errc() || at != end) return std::nullopt;
-  return number;
-}
-
-}  // namespace
+namespace {}  // namespace
 
 SpokenVersions parse_versions(std::string_view text) {
   const std::string_view range = text.substr(0, text.find(' '));
   const auto dash = range.find('-');
-  const auto oldest = parse_version(range.substr(0, dash));
+  const auto oldest = parse_number<std::uint8_t>(range.substr(0, dash));
   const auto latest =
-      dash == std::string_view::npos ? oldest : parse_version(range.substr(dash + 1));
+      dash == std::string_view::npos ? oldest : parse_number<std::uint8_t>(range.substr(dash + 1));
   if (!oldest || !latest || *oldest > *latest) return {};
   SpokenVersions versions{.oldest = *oldest, .latest = *latest, .software = {}};
   if (range.size() < text.size()) versions.software = text.substr(range.size() + 1);

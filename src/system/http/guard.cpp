@@ -45,7 +45,7 @@ std::string_view foreign_header(const Request& request) {
 
 }  // namespace
 
-Guard::Guard(std::string_view bound_address, OwnNames own_names)
+BrowserGuard::BrowserGuard(std::string_view bound_address, OwnNames own_names)
     : bound_address_(bound_address),
       own_names_(std::move(own_names)) {
   if (const auto bound = parse_host_port(bound_address, http_port)) {
@@ -54,7 +54,7 @@ Guard::Guard(std::string_view bound_address, OwnNames own_names)
   }
 }
 
-bool Guard::is_own_host(std::string_view host_header) const {
+bool BrowserGuard::is_own_host(std::string_view host_header) const {
   if (host_header == bound_address_ || (!is_loopback_ && !own_names_)) return true;
   const auto host = parse_host_port(host_header, http_port);
   if (!host) return false;
@@ -66,7 +66,7 @@ bool Guard::is_own_host(std::string_view host_header) const {
 }
 
 /// The server's names are not told, because the page that asks can read the answer.
-std::string Guard::allowed_hosts() const {
+std::string BrowserGuard::allowed_hosts() const {
   if (is_loopback_) {
     return "listens on " + bound_host_ + "; allowed: localhost and loopback addresses";
   }
@@ -74,7 +74,7 @@ std::string Guard::allowed_hosts() const {
          "name. With a token-file, it answers to any name";
 }
 
-std::optional<Problem> Guard::objection(const Request& request, Access access) const {
+std::optional<Problem> BrowserGuard::objection(const Request& request, Access access) const {
   const auto host = request.header("Host");
   if (host && !is_own_host(*host)) {
     return Problem{.status = 403,

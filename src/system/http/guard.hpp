@@ -23,13 +23,13 @@ enum class Access : std::uint8_t { reads, changes };
 ///
 /// Threads: any; it is constant.
 /// Source:  RFC 6454; W3C Fetch Metadata Request Headers.
-class Guard {
+class BrowserGuard {
  public:
   /// The names of a server that asks for no credentials; nothing for one that does.
   using OwnNames = std::optional<std::vector<std::string>>;
 
   /// The address that the server is bound to, "127.0.0.1:7480".
-  explicit Guard(std::string_view bound_address, OwnNames own_names = std::nullopt);
+  explicit BrowserGuard(std::string_view bound_address, OwnNames own_names = std::nullopt);
 
   /// Why the request is refused; nothing when it is not.
   [[nodiscard]] std::optional<Problem> objection(const Request& request, Access access) const;

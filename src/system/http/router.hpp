@@ -26,9 +26,11 @@ enum class Right : std::uint8_t { open, read, write, operate };
 
 /// The queue in which the requests of a route wait for admission.
 struct Queue {
+  // NOLINTBEGIN(google-explicit-constructor): a route names a kind or a function
   Queue(Work always) : work(always) {}
   /// `function` runs before admission, so it must be quick. It leaves mistakes to the handler.
   Queue(Work (*function)(Request&)) : choose(function) {}
+  // NOLINTEND(google-explicit-constructor)
 
   Work work = Work::other;
   Work (*choose)(Request&) = nullptr;
@@ -65,7 +67,7 @@ struct Route {
 /// Threads: add() before the first handle(); handle() by any, but not from within a handler.
 class Router {
  public:
-  explicit Router(Guard guard) : guard_(std::move(guard)) {}
+  explicit Router(BrowserGuard guard) : guard_(std::move(guard)) {}
   Router(Router&&) = default;
   Router& operator=(Router&&) = default;
   Router(const Router&) = delete;
@@ -103,7 +105,7 @@ class Router {
   static const Route* route_among(const Actions& actions, const Request& request);
   Pattern& pattern_of(std::string_view text);
 
-  Guard guard_;
+  BrowserGuard guard_;
   std::unordered_map<std::string, Actions> fixed_;
   std::vector<Pattern> patterns_;
   Gate gate_;

@@ -14,7 +14,7 @@ using testing::HasSubstr;
 
 class RouterTest : public testing::Test {
  protected:
-  explicit RouterTest(std::string_view bound = "127.0.0.1:7480") : router_(Guard(bound)) {
+  explicit RouterTest(std::string_view bound = "127.0.0.1:7480") : router_(BrowserGuard(bound)) {
     add("GET", "/things", "list");
     add("GET", "/things/{name}", "one");
     add("GET", "/things/special", "special");

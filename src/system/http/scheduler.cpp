@@ -10,14 +10,14 @@
 namespace rollcall::http {
 
 template <class Step>
-void Scheduler::charge(Duration& used, Step step) {
+void RequestScheduler::charge(Duration& used, Step step) {
   const Instant begun = io::current_instant();
   step();
   used += io::current_instant() - begun;
   if (used >= slice) post_slice();
 }
 
-void Scheduler::on_request(Connection& connection) {
+void RequestScheduler::on_request(Connection& connection) {
   const Demand demand = connection.demand;
   Duration& used = is_urgent(demand.work) ? urgent_time_ : ordinary_time_;
   if ((used < slice || demand.work == Work::probe) && admission_.start(demand)) {
@@ -27,28 +27,28 @@ void Scheduler::on_request(Connection& connection) {
   refuse_(connection, too_many_waiting(demand.work));
 }
 
-void Scheduler::on_answered(const Demand& demand) {
+void RequestScheduler::on_answered(const Demand& demand) {
   admission_.finish(demand);
   if (admission_.has_waiting(demand.work)) post_slice();
 }
 
-void Scheduler::on_ready(Connection& connection) {
+void RequestScheduler::on_ready(Connection& connection) {
   ready_.push_back(connection.weak_from_this());
   post_slice();
 }
 
-void Scheduler::refuse_expired() {
+void RequestScheduler::refuse_expired() {
   while (const auto late = admission_.take_expired(io::current_instant())) {
     const auto connection = late->id.lock();
     if (connection) refuse_(*connection, too_many_waiting(late->demand.work));
   }
 }
 
-void Scheduler::post_slice() {
+void RequestScheduler::post_slice() {
   if (!std::exchange(is_posted_, true)) boost::asio::post(io_, [this] { run_slice(); });
 }
 
-void Scheduler::run_slice() {
+void RequestScheduler::run_slice() {
   is_posted_ = false;
   urgent_time_ = ordinary_time_ = {};
   while (urgent_time_ < slice) {
@@ -69,7 +69,7 @@ void Scheduler::run_slice() {
 
 /// A client that only closes its own direction after the request looks gone too, so it is served
 /// unless it has had time to give up.
-void Scheduler::run(const Queues::Waiting& waiting) {
+void RequestScheduler::run(const Queues::Waiting& waiting) {
   const auto connection = waiting.id.lock();
   const bool may_skip = !counts_without_caller(waiting.demand.work) &&
                         io::current_instant() - waiting.since >= Connection::client_timeout_min;

@@ -17,14 +17,16 @@ namespace rollcall::http {
 /// Otherwise it runs in short slices, urgent work first, and the sockets are read between them.
 ///
 /// Threads: the server's.
-class Scheduler {
+class RequestScheduler {
  public:
   /// For urgent work, and as long again for the rest.
   static constexpr Duration slice = std::chrono::milliseconds(2);
 
   using Refuse = std::function<void(Connection&, const Problem&)>;
 
-  Scheduler(boost::asio::io_context& io, Refuse refuse) : io_(io), refuse_(std::move(refuse)) {}
+  RequestScheduler(boost::asio::io_context& io, Refuse refuse)
+      : io_(io),
+        refuse_(std::move(refuse)) {}
 
   /// Calls Connection::proceed() now or later, or refuses the request.
   void on_request(Connection& connection);

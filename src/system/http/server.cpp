@@ -153,7 +153,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   std::atomic<std::size_t> streams_ = 0;  // and late answers
   OverloadReport overloads_{policy_};
   ConnectionTable connections_{limits_, overloads_};
-  Scheduler scheduler_{io_, std::bind_front(&Core::refuse, this)};
+  RequestScheduler scheduler_{io_, std::bind_front(&Core::refuse, this)};
   UnsentAnswers unsent_reads_{limits_.unsent_bytes_max, std::size_t{64} << 10U};
   /// Apart, so that slow readers of lists cost no lease. The shards of one worker count as small.
   UnsentAnswers unsent_leases_{limits_.unsent_bytes_max, std::size_t{256} << 10U};

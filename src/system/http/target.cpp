@@ -3,8 +3,9 @@
 #include "system/http/target.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
+
+#include "base/numbers.hpp"
 
 namespace rollcall::http {
 namespace {
@@ -55,13 +56,9 @@ std::optional<std::string> percent_decode(std::string_view text, Plus plus) {
       decoded += text[at];
     } else {
       const std::string_view digits = text.substr(at + 1, 2);
-      std::uint8_t byte = 0;
-      const auto [end, error] =
-          std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-      if (digits.size() != 2 || error != std::errc{} || end != digits.data() + 2) {
-        return std::nullopt;
-      }
-      decoded += static_cast<char>(byte);
+      const auto byte = parse_number<std::uint8_t>(digits, 16);
+      if (digits.size() != 2 || !byte) return std::nullopt;
+      decoded += static_cast<char>(*byte);
       at += 2;
     }
   }

@@ -10,6 +10,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "base/split.hpp"
 #include "system/terminal/text.hpp"
 
 namespace rollcall::terminal {

@@ -16,9 +16,6 @@ namespace rollcall::terminal {
 /// How many columns a terminal gives the text, taking each code point of UTF-8 as one.
 std::size_t width(std::string_view text);
 
-/// The parts between separators; always one more than there are of these.
-std::vector<std::string> split_at(std::string_view text, char separator);
-
 /// "12:00:00.123", in the user's time zone.
 std::string clock_text(WallTime time);
 

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/phrases.hpp"
+#include "base/split.hpp"
 
 namespace rollcall::terminal {
 namespace {

@@ -6,6 +6,7 @@
 #include <map>
 #include <string_view>
 
+#include "base/split.hpp"
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "system/terminal/text.hpp"
@@ -80,7 +81,7 @@ if [ -n "$ROLLCALL_HTTP" ]; then export ROLLCALL_HTTP; else unset ROLLCALL_HTTP;
 std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
   std::map<std::string, std::string> said;
   std::string config;
-  for (const std::string& line : terminal::split_at(text, '\n')) {
+  for (const std::string& line : split_at(text, '\n')) {
     const std::size_t equals = line.find('=');
     if (equals == std::string::npos) continue;
     said[line.substr(0, equals)] = line.substr(equals + 1);

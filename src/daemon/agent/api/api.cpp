@@ -75,7 +75,7 @@ http::Response failure_response(const Error& error) {
   return response;
 }
 
-http::Router make_api(const ApiContext& context, http::Guard guard) {
+http::Router make_api(const ApiContext& context, http::BrowserGuard guard) {
   http::Router router(std::move(guard));
   Routes routes(router, context);
   add_member_routes(routes);

@@ -65,7 +65,7 @@ std::optional<http::Response> refuse_unless_operator(const ApiContext& context,
 /// All routes, ready for Server::start().
 ///
 /// Threads: the router is used by one thread, the server's.
-http::Router make_api(const ApiContext& context, http::Guard guard);
+http::Router make_api(const ApiContext& context, http::BrowserGuard guard);
 
 /// How an error of the embedding API is answered.
 http::Problem failure_problem(const Error& error);

@@ -40,7 +40,7 @@ TEST_F(ApiTest, RefusesSwitchesThatAreNone) {
 
 TEST_F(ApiTest, DescribesEveryPath) {
   const json document = json::parse(ask("GET", "/openapi.json")->body);
-  const http::Router router = make_api(context(), http::Guard("0.0.0.0:7480"));
+  const http::Router router = make_api(context(), http::BrowserGuard("0.0.0.0:7480"));
   for (const http::Route& route : router.routes()) {
     const bool is_for_all = route.pattern.starts_with("/v1/") && route.pattern != "/v1/session";
     if (!is_for_all) continue;
@@ -81,7 +81,7 @@ TEST_F(ApiTest, ServesAllOfItOverTheNetwork) {
   agent_.add_events(1, 2);
   auto server = http::Server::bind("127.0.0.1:0", {});
   ASSERT_TRUE(server.has_value());
-  const http::Router router = make_api(context(), http::Guard((*server)->address()));
+  const http::Router router = make_api(context(), http::BrowserGuard((*server)->address()));
   (*server)->start([&router](const http::Request& request, const http::Responder& responder) {
     router.handle(request, responder);
   });

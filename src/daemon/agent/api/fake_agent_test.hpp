@@ -79,7 +79,7 @@ class ApiFixture : public testing::Test {
   std::shared_ptr<http::RecordedAnswer> ask(const std::string& method, const std::string& path,
                                             http::Pairs query = {}, const std::string& body = {},
                                             http::Pairs headers = {}) {
-    const http::Router router = make_api(context(), http::Guard("0.0.0.0:7480"));
+    const http::Router router = make_api(context(), http::BrowserGuard("0.0.0.0:7480"));
     return http::ask(router, {method, path, std::move(query), std::move(headers), body});
   }
   nlohmann::json get(const std::string& path, http::Pairs query = {}) {
@@ -99,7 +99,7 @@ class GroupsApi {
       : router_(make_api({.agent = agent_,
                           .config = [] { return std::make_shared<const Config>(); },
                           .wake_streams = [this] { ++wakes; }},
-                         http::Guard("0.0.0.0:7480"))) {}
+                         http::BrowserGuard("0.0.0.0:7480"))) {}
 
   std::shared_ptr<http::RecordedAnswer> ask(const std::string& method, const std::string& path,
                                             http::Pairs query = {}, const std::string& body = {},

@@ -4,9 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "base/letters.hpp"
 #include "base/phrases.hpp"
@@ -61,7 +60,7 @@ std::optional<http::Problem> NameScope::objection(http::Access access, NameKind 
   constexpr std::array nouns = {"group", "service", "event", "query"};
   constexpr std::array verbs = {"change", "change", "send", "send"};
   const auto at = std::to_underlying(kind);
-  return refusal(fmt::format("{} the {} '{}'{}", is_read ? "read" : verbs.at(at), nouns.at(at),
+  return refusal(std::format("{} the {} '{}'{}", is_read ? "read" : verbs.at(at), nouns.at(at),
                              shown(name),
                              is_system_name(kind, name) ? ", whose name is reserved" : ""));
 }
@@ -71,7 +70,7 @@ http::Problem NameScope::refusal(std::string_view action) const {
     return "'" + joined(prefixes, "' or '") + "'";
   };
   std::string message =
-      fmt::format("this token may not {}; it is limited to names that begin with {}", action,
+      std::format("this token may not {}; it is limited to names that begin with {}", action,
                   listed(writable.empty() ? readable : writable));
   if (!writable.empty() && !readable.empty()) message += ", and for reading " + listed(readable);
   return {.status = 403,

@@ -7,7 +7,7 @@
 
 namespace rollcall::agent {
 
-http::Guard::OwnNames own_names_of(const schema::Settings& settings) {
+http::BrowserGuard::OwnNames own_names_of(const schema::Settings& settings) {
   if (!settings.token_file.empty() || !settings.http_client_ca_file.empty()) return std::nullopt;
   const std::string host = runtime::host_name();
   std::vector<std::string> names;

@@ -9,6 +9,6 @@ namespace rollcall::agent {
 
 /// The names that the agent's APIs answer to if they ask for no token or client certificate: the
 /// host's, the member's, and those in its addresses. Call it before those are resolved.
-http::Guard::OwnNames own_names_of(const schema::Settings& settings);
+http::BrowserGuard::OwnNames own_names_of(const schema::Settings& settings);
 
 }  // namespace rollcall::agent

@@ -50,7 +50,7 @@ http::Response refusal(unsigned status, std::string_view code, std::string messa
 
 }  // namespace
 
-std::string Sessions::begin(std::string token_hash, Clock::time_point now) {
+std::string BrowserSessions::begin(std::string token_hash, Clock::time_point now) {
   make_room(token_hash, now);
   std::string id = seal::new_token();
   sessions_.emplace(
@@ -59,7 +59,7 @@ std::string Sessions::begin(std::string token_hash, Clock::time_point now) {
   return id;
 }
 
-void Sessions::make_room(std::string_view token_hash, Clock::time_point now) {
+void BrowserSessions::make_room(std::string_view token_hash, Clock::time_point now) {
   std::erase_if(sessions_, [now](const auto& one) { return now >= one.second.until; });
   const auto is_of_token = [token_hash](const auto& one) {
     return one.second.token_hash == token_hash;
@@ -75,24 +75,24 @@ void Sessions::make_room(std::string_view token_hash, Clock::time_point now) {
   sessions_.erase(oldest);
 }
 
-std::string_view Sessions::token_hash_of(std::string_view id, Clock::time_point now) const {
+std::string_view BrowserSessions::token_hash_of(std::string_view id, Clock::time_point now) const {
   if (id.empty()) return {};
   const auto found = sessions_.find(seal::token_hash(id));
   const bool is_valid = found != sessions_.end() && now < found->second.until;
   return is_valid ? std::string_view(found->second.token_hash) : std::string_view();
 }
 
-void Sessions::end(std::string_view id) {
+void BrowserSessions::end(std::string_view id) {
   sessions_.erase(seal::token_hash(id));
 }
 
-std::size_t Sessions::end_revoked(TokenGate& tokens, Clock::time_point now) {
+std::size_t BrowserSessions::end_revoked(TokenGate& tokens, Clock::time_point now) {
   return std::erase_if(sessions_,
                        [&](const auto& one) { return !tokens.find(one.second.token_hash, now); });
 }
 
 /// The agent's clock begins anew with each boot of the machine, so the time of day is written.
-std::string Sessions::text(Clock::time_point now) const {
+std::string BrowserSessions::text(Clock::time_point now) const {
   const auto wall = std::chrono::system_clock::now();
   std::string text;
   for (const auto& [id_hash, session] : sessions_) {
@@ -103,7 +103,7 @@ std::string Sessions::text(Clock::time_point now) const {
   return text;
 }
 
-void Sessions::read(const std::string& text, Clock::time_point now) {
+void BrowserSessions::read(const std::string& text, Clock::time_point now) {
   const auto wall = std::chrono::system_clock::now();
   // Seconds with seconds: in nanoseconds, a time far in the future would not fit.
   const auto wall_second = std::chrono::floor<std::chrono::seconds>(wall);
@@ -192,7 +192,7 @@ http::Response SignIn::begin(const http::Request& request, Clock::time_point now
   const std::string id = sessions_.begin(std::move(hash), now);
   setup_.save(sessions_.text(now));
   http::Response response = session_response(true, token->right);
-  response.headers.emplace_back("Set-Cookie", cookie(id, Sessions::lifetime, request));
+  response.headers.emplace_back("Set-Cookie", cookie(id, BrowserSessions::lifetime, request));
   return response;
 }
 

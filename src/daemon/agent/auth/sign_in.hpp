@@ -20,7 +20,7 @@ namespace rollcall::agent {
 ///
 /// Limits:  per_token_max and sessions_max; the oldest makes room. One ends after lifetime.
 /// Threads: none; the caller serialises calls.
-class Sessions {
+class BrowserSessions {
  public:
   using Clock = TokenGate::Clock;
   static constexpr std::size_t per_token_max = 32;
@@ -103,7 +103,7 @@ class SignIn {
 
   TokenGate& tokens_;
   std::uint64_t tokens_generation_ = 0;
-  Sessions sessions_;
+  BrowserSessions sessions_;
   Setup setup_;
 };
 

@@ -22,39 +22,40 @@ using testing::Not;
 using testing::StartsWith;
 
 TEST(SessionsTest, KeepATokensNewestAndLeaveTheOthersAlone) {
-  Sessions sessions;
-  const auto now = Sessions::Clock::now();
+  BrowserSessions sessions;
+  const auto now = BrowserSessions::Clock::now();
   const std::string other = sessions.begin("other", now);
   const std::string first = sessions.begin("mine", now);
   std::string last;
-  for (std::size_t at = 0; at < Sessions::per_token_max; ++at) last = sessions.begin("mine", now);
+  for (std::size_t at = 0; at < BrowserSessions::per_token_max; ++at)
+    last = sessions.begin("mine", now);
 
-  EXPECT_EQ(sessions.size(), 1 + Sessions::per_token_max);
+  EXPECT_EQ(sessions.size(), 1 + BrowserSessions::per_token_max);
   EXPECT_EQ(sessions.token_hash_of(first, now), "");
   EXPECT_EQ(sessions.token_hash_of(last, now), "mine");
   EXPECT_EQ(sessions.token_hash_of(other, now), "other");
 }
 
 TEST(SessionsTest, AreBoundedInAll) {
-  Sessions sessions;
-  const auto now = Sessions::Clock::now();
+  BrowserSessions sessions;
+  const auto now = BrowserSessions::Clock::now();
   const std::string first = sessions.begin("0", now);
-  for (std::size_t at = 1; at <= Sessions::sessions_max; ++at) {
+  for (std::size_t at = 1; at <= BrowserSessions::sessions_max; ++at) {
     sessions.begin(std::to_string(at), now);
   }
 
-  EXPECT_EQ(sessions.size(), Sessions::sessions_max);
+  EXPECT_EQ(sessions.size(), BrowserSessions::sessions_max);
   EXPECT_EQ(sessions.token_hash_of(first, now), "");
 }
 
 TEST(SessionsTest, EndByThemselvesAndAreForgotten) {
-  Sessions sessions;
-  const auto now = Sessions::Clock::now();
+  BrowserSessions sessions;
+  const auto now = BrowserSessions::Clock::now();
   const std::string id = sessions.begin("a", now);
 
-  EXPECT_EQ(sessions.token_hash_of(id, now + Sessions::lifetime - 1s), "a");
-  EXPECT_EQ(sessions.token_hash_of(id, now + Sessions::lifetime), "");
-  sessions.begin("b", now + Sessions::lifetime);
+  EXPECT_EQ(sessions.token_hash_of(id, now + BrowserSessions::lifetime - 1s), "a");
+  EXPECT_EQ(sessions.token_hash_of(id, now + BrowserSessions::lifetime), "");
+  sessions.begin("b", now + BrowserSessions::lifetime);
   EXPECT_EQ(sessions.size(), 1U);
 }
 
@@ -202,13 +203,13 @@ TEST_F(SignInTest, OutlivesTheAgentWithoutASecretBeingKept) {
   now_ += 1h;
   start();
   EXPECT_EQ(status("GET", {{"Cookie", reader}}, Right::read), 0U);
-  now_ += Sessions::lifetime;
+  now_ += BrowserSessions::lifetime;
   EXPECT_EQ(status("GET", {{"Cookie", reader}}, Right::read), 401U);
 }
 
 TEST(SessionsTest, PassOverWhatIsNoSessionOrTooLong) {
-  Sessions sessions;
-  const auto now = Sessions::Clock::now();
+  BrowserSessions sessions;
+  const auto now = BrowserSessions::Clock::now();
   sessions.read("a b 1\nc d 99999999999\ne\n", now);
   EXPECT_EQ(sessions.size(), 0U);
   sessions.read("\x01\xff 1 2 3 4 5 6", now);

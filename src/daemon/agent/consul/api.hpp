@@ -32,7 +32,7 @@ class ConsulApi {
  public:
   struct Setup {
     Place place;
-    http::Guard guard;
+    http::BrowserGuard guard;
     http::Router::Gate gate = {};
     /// The token of a request that the gate has admitted; null if it was removed just then.
     std::function<agent::SharedToken(const http::Request&)> token_of = [](const http::Request&) {

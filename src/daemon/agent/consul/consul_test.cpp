@@ -273,7 +273,7 @@ class ConsulApiTest : public testing::Test {
   bool is_complete_ = true;
   ConsulApi api_{agent_,
                  {.place = {.datacenter = "prod"},
-                  .guard = http::Guard("127.0.0.1:8500"),
+                  .guard = http::BrowserGuard("127.0.0.1:8500"),
                   .knows_services = [this] { return is_complete_; }}};
 };
 
@@ -439,9 +439,9 @@ TEST_F(ConsulApiTest, TakesTokensWhereTheseClientsPutThem) {
     if (seen == "Bearer good") return std::nullopt;
     return http::error_response({.status = 401, .code = "x", .message = "no token"});
   };
-  ConsulApi guarded(
-      agent_,
-      {.place = {.datacenter = "prod"}, .guard = http::Guard("127.0.0.1:8500"), .gate = gate});
+  ConsulApi guarded(agent_, {.place = {.datacenter = "prod"},
+                             .guard = http::BrowserGuard("127.0.0.1:8500"),
+                             .gate = gate});
   const auto ask_with = [&](http::Pairs query, http::Pairs headers) {
     auto answer = std::make_shared<http::RecordedAnswer>();
     guarded.handle({.method = "GET",

@@ -3,11 +3,10 @@
 #include "daemon/agent/consul/field_reader.hpp"
 
 #include <algorithm>
-
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <format>
 
 #include "base/letters.hpp"
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/consul/duration.hpp"
@@ -23,60 +22,60 @@ std::string folded(std::string_view name) {
   return text;
 }
 
-const FieldReader::Json& missing() {
-  static const FieldReader::Json null;
+const BodyFields::Json& missing() {
+  static const BodyFields::Json null;
   return null;
 }
 
-bool is_absent(const FieldReader::Json& value) {
+bool is_absent(const BodyFields::Json& value) {
   return value.is_string() ? value.get_ref<const std::string&>().empty() : value.empty();
 }
 
-const FieldReader::Json& unwrapped(const FieldReader::Json& value) {
+const BodyFields::Json& unwrapped(const BodyFields::Json& value) {
   return value.is_array() && value.size() == 1 && value.front().is_object() ? value.front() : value;
 }
 
-std::optional<bool> switch_in(const FieldReader::Json& value) {
+std::optional<bool> switch_in(const BodyFields::Json& value) {
   if (!value.is_string()) return std::nullopt;
   return parse_switch(value.get<std::string>(), "true", "false");
 }
 
 /// Where all is text, "false" and "0" say nothing either.
-bool text_says_something(const FieldReader::Json& value) {
+bool text_says_something(const BodyFields::Json& value) {
   if (value.is_structured()) return std::ranges::any_of(value, text_says_something);
-  return FieldReader::says_something(value) && switch_in(value).value_or(value != "0");
+  return BodyFields::says_something(value) && switch_in(value).value_or(value != "0");
 }
 
 }  // namespace
 
-bool FieldReader::says_something(const Json& value) {
+bool BodyFields::says_something(const Json& value) {
   if (value.is_structured()) return std::ranges::any_of(value, says_something);
   if (value.is_string()) return !value.get_ref<const std::string&>().empty();
   return !value.is_null() && value != false && value != 0;
 }
 
-FieldReader FieldReader::inner(std::string_view name, const Json& value) const {
+BodyFields BodyFields::inner(std::string_view name, const Json& value) const {
   const Json& found = unwrapped(value);
   if (!found.is_object() && !is_absent(found)) wrong(name, found, "an object");
   return {found.is_object() ? found : missing(), problem_, is_all_text_};
 }
 
-void FieldReader::refuse(std::string why) const {
+void BodyFields::refuse(std::string why) const {
   if (problem_.empty()) problem_ = std::move(why);
 }
 
-void FieldReader::wrong(std::string_view name, const Json& value, std::string_view allowed) const {
-  refuse(fmt::format("{}: found {}; allowed: {}", name, agent::shown_json(value), allowed));
+void BodyFields::wrong(std::string_view name, const Json& value, std::string_view allowed) const {
+  refuse(std::format("{}: found {}; allowed: {}", name, agent::shown_json(value), allowed));
 }
 
-bool FieldReader::has(std::string_view name) const {
+bool BodyFields::has(std::string_view name) const {
   for (auto at = object_.begin(); at != object_.end(); ++at) {
     if (folded(at.key()) == folded(name) && !at->is_null()) return true;
   }
   return false;
 }
 
-const FieldReader::Json& FieldReader::value(std::string_view name) {
+const BodyFields::Json& BodyFields::value(std::string_view name) {
   const std::string& wanted = *read_.insert(folded(name)).first;
   for (const auto& one : object_.items()) {
     if (folded(one.key()) == wanted && !is_absent(one.value())) return one.value();
@@ -84,21 +83,21 @@ const FieldReader::Json& FieldReader::value(std::string_view name) {
   return missing();
 }
 
-const FieldReader::Json& FieldReader::object(std::string_view name) {
+const BodyFields::Json& BodyFields::object(std::string_view name) {
   const Json& found = unwrapped(value(name));
   if (found.is_object() || found.is_null()) return found;
   wrong(name, found, "an object");
   return missing();
 }
 
-std::optional<std::string> FieldReader::as_text(const Json& value) const {
+std::optional<std::string> BodyFields::as_text(const Json& value) const {
   if (value.is_null()) return "";
   if (value.is_string()) return value.get<std::string>();
   if (is_all_text_ && value.is_primitive()) return value.dump();
   return std::nullopt;
 }
 
-std::optional<std::vector<std::string>> FieldReader::as_texts(const Json& value) const {
+std::optional<std::vector<std::string>> BodyFields::as_texts(const Json& value) const {
   if (!value.is_array() && !value.is_null()) return std::nullopt;
   std::vector<std::string> all;
   for (const Json& item : value) {
@@ -109,21 +108,21 @@ std::optional<std::vector<std::string>> FieldReader::as_texts(const Json& value)
   return all;
 }
 
-std::string FieldReader::text(std::string_view name) {
+std::string BodyFields::text(std::string_view name) {
   const Json& found = value(name);
   if (auto one = as_text(found)) return std::move(*one);
   wrong(name, found, "text");
   return {};
 }
 
-std::vector<std::string> FieldReader::texts(std::string_view name) {
+std::vector<std::string> BodyFields::texts(std::string_view name) {
   const Json& found = value(name);
   if (auto all = as_texts(found)) return std::move(*all);
   wrong(name, found, "a list of texts");
   return {};
 }
 
-bool FieldReader::flag(std::string_view name) {
+bool BodyFields::flag(std::string_view name) {
   const Json& found = value(name);
   if (found.is_boolean()) return found.get<bool>();
   if (const auto is_on = switch_in(found); is_on && is_all_text_) return *is_on;
@@ -131,7 +130,7 @@ bool FieldReader::flag(std::string_view name) {
   return false;
 }
 
-std::uint16_t FieldReader::number(std::string_view name, std::uint16_t otherwise) {
+std::uint16_t BodyFields::number(std::string_view name, std::uint16_t otherwise) {
   const Json& found = value(name);
   if (found.is_null()) return otherwise;
   const Json typed = is_all_text_ && found.is_string()
@@ -144,7 +143,7 @@ std::uint16_t FieldReader::number(std::string_view name, std::uint16_t otherwise
   return otherwise;
 }
 
-Duration FieldReader::time(std::string_view name) {
+Duration BodyFields::time(std::string_view name) {
   const Json& found = value(name);
   if (!says_something(found)) return {};
   if (found.is_number_unsigned() && found <= std::uint64_t{INT64_MAX}) {
@@ -155,7 +154,7 @@ Duration FieldReader::time(std::string_view name) {
   return given.value_or(Duration());
 }
 
-void FieldReader::finish(std::initializer_list<std::string_view> ignored) {
+void BodyFields::finish(std::initializer_list<std::string_view> ignored) {
   for (const auto& one : object_.items()) {
     const std::string name = folded(one.key());
     if (read_.contains(name) || std::ranges::count(ignored, name) > 0 ||
@@ -163,8 +162,8 @@ void FieldReader::finish(std::initializer_list<std::string_view> ignored) {
       continue;
     }
     return refuse(
-        fmt::format("the field \"{}\" is unknown, or not available in rollcall; allowed: {}",
-                    shown(one.key()), fmt::join(read_, ", ")));
+        std::format("the field \"{}\" is unknown, or not available in rollcall; allowed: {}",
+                    shown(one.key()), joined(read_)));
   }
 }
 

@@ -21,18 +21,18 @@ namespace rollcall::agent::consul {
 /// as converters write the blocks of HCL.
 ///
 /// Errors: the first is put into `problem`, and reading goes on.
-class FieldReader {
+class BodyFields {
  public:
   using Json = nlohmann::ordered_json;
 
   /// `is_all_text`: numbers and switches may be text and the other way round, as in YAML.
-  FieldReader(const Json& object, std::string& problem, bool is_all_text)
+  BodyFields(const Json& object, std::string& problem, bool is_all_text)
       : object_(object),
         problem_(problem),
         is_all_text_(is_all_text) {}
 
   /// For an object in this one.
-  [[nodiscard]] FieldReader inner(std::string_view name, const Json& value) const;
+  [[nodiscard]] BodyFields inner(std::string_view name, const Json& value) const;
 
   void refuse(std::string why) const;
   void wrong(std::string_view name, const Json& value, std::string_view allowed) const;

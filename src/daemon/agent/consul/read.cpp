@@ -3,18 +3,18 @@
 #include "daemon/agent/consul/read.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
+#include <format>
 #include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 #include "base/text.hpp"
 #include "daemon/agent/api/routing/api_json.hpp"
 #include "daemon/agent/auth/service_access.hpp"
@@ -206,11 +206,9 @@ std::expected<Wait, std::string> wait_in(const http::Request& request) {
   const std::string_view index = request.parameter("index").value_or("0");
   Wait wait{.time = usual_wait};
   if (!index.empty()) {
-    const auto [end, error] =
-        std::from_chars(index.data(), index.data() + index.size(), wait.after);
-    if (error != std::errc() || end != index.data() + index.size()) {
-      return std::unexpected("Invalid index '" + shown(index) + "'");
-    }
+    const auto after = parse_number<std::uint64_t>(index);
+    if (!after) return std::unexpected("Invalid index '" + shown(index) + "'");
+    wait.after = *after;
   }
   const std::string_view time = request.parameter("wait").value_or("");
   if (!time.empty()) {
@@ -321,7 +319,7 @@ void answer_own_service(const http::Request& request, Wanted wanted,
       return text_response(404, "unknown service ID: " + shown(wanted.name));
     }
     const std::string definition = agent::whole_json(service_json(*service, 0));
-    const std::string hash = fmt::format("{:x}", std::hash<std::string>()(definition));
+    const std::string hash = std::format("{:x}", std::hash<std::string>()(definition));
     if (hash == seen && time == Time::left) return std::nullopt;
     Json json = service_json(*service, catalog.index_of(service->name));
     json["ContentHash"] = hash;

@@ -3,10 +3,9 @@
 #include "daemon/agent/consul/registration.hpp"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "base/address.hpp"
 #include "base/letters.hpp"
@@ -27,7 +26,7 @@ constexpr Duration remove_after_least = std::chrono::minutes(1);
 constexpr std::string_view kinds_rule =
     "TTL, HTTP, TCP and GRPC; Args only in the agent's own files";
 
-Health status_in(FieldReader& in) {
+Health status_in(BodyFields& in) {
   const std::string status = in.text("Status");
   for (const Health health : {Health::passing, Health::warning, Health::critical}) {
     if (to_text(health) == status) return health;
@@ -37,7 +36,7 @@ Health status_in(FieldReader& in) {
 }
 
 /// Args, or the Script of older versions, as a line for the shell.
-std::string command_in(FieldReader& in) {
+std::string command_in(BodyFields& in) {
   std::string line = in.text("Script");
   for (const std::string& word : in.texts("Args")) {
     line += (line.empty() ? "" : " ") + shell_word(word);
@@ -46,7 +45,7 @@ std::string command_in(FieldReader& in) {
 }
 
 /// With how TLS is spoken in the scheme. Of several kinds, Consul runs the first in this order.
-void read_target(FieldReader& in, From from, GroupCheck& into) {
+void read_target(BodyFields& in, From from, GroupCheck& into) {
   const auto take = [&](CheckType type, const std::string& target, const std::string& scheme = {}) {
     if (target.empty() || into.type != CheckType::none) return;
     into.type = type;
@@ -58,7 +57,7 @@ void read_target(FieldReader& in, From from, GroupCheck& into) {
   const std::string command = command_in(in);
   take(CheckType::command, command);
   if (!command.empty() && from == From::request) {
-    in.refuse(fmt::format("a request cannot set a command; allowed: {}", kinds_rule));
+    in.refuse(std::format("a request cannot set a command; allowed: {}", kinds_rule));
   }
   if (in.flag("TLSSkipVerify") &&
       (into.target.starts_with("https://") || into.target.starts_with("grpcs://"))) {
@@ -67,7 +66,7 @@ void read_target(FieldReader& in, From from, GroupCheck& into) {
 }
 
 /// Some clients send these with checks of other kinds too.
-void read_request(FieldReader& in, GroupCheck& into) {
+void read_request(BodyFields& in, GroupCheck& into) {
   const std::string method = in.text("Method");
   const std::string body = in.text("Body");
   const Json& headers = in.object("Header");
@@ -81,7 +80,7 @@ void read_request(FieldReader& in, GroupCheck& into) {
   }
 }
 
-void read_timing(FieldReader& in, GroupCheck& into) {
+void read_timing(BodyFields& in, GroupCheck& into) {
   into.interval = in.time("Interval");
   if (into.interval > Duration::zero()) into.interval = std::max(into.interval, interval_least);
   into.timeout = in.time("Timeout");
@@ -92,7 +91,7 @@ void read_timing(FieldReader& in, GroupCheck& into) {
   into.successes = std::clamp<std::uint16_t>(in.number("SuccessBeforePassing"), 1, 100);
 }
 
-RegisterCheck read_check(FieldReader in, From from) {
+RegisterCheck read_check(BodyFields in, From from) {
   RegisterCheck made{.service = in.text("ServiceID"),
                      .check = {.id = in.text("ID"),
                                .name = in.text("Name"),
@@ -112,7 +111,7 @@ RegisterCheck read_check(FieldReader in, From from) {
   in.finish({"token", "namespace", "partition", "disableredirects", "failuresbeforewarning",
              "outputmaxsize", "shell"});
   if ((active.type != CheckType::none) == (made.check.ttl > Duration::zero())) {
-    in.refuse(fmt::format("a check needs one of {}", kinds_rule));
+    in.refuse(std::format("a check needs one of {}", kinds_rule));
   }
   if (active.type == CheckType::none) return made;
   if (active.interval == Duration::zero()) in.refuse("a check needs an Interval");
@@ -121,9 +120,9 @@ RegisterCheck read_check(FieldReader in, From from) {
 }
 
 /// Those of Check and Checks that say something.
-void read_checks(FieldReader& in, From from, Service& service) {
+void read_checks(BodyFields& in, From from, Service& service) {
   const auto add = [&](const Json& check) {
-    if (!FieldReader::says_something(check)) return;
+    if (!BodyFields::says_something(check)) return;
     service.checks.push_back(read_check(in.inner("Check", check), from).check);
   };
   if (from == From::request && in.value("Checks").is_object()) {
@@ -141,11 +140,11 @@ void read_checks(FieldReader& in, From from, Service& service) {
     std::string& id = service.checks[i].id;
     if (!id.empty()) continue;
     id = usual_check_id(service.id);
-    if (service.checks.size() > 1) id += fmt::format(":{}", i + 1);
+    if (service.checks.size() > 1) id += std::format(":{}", i + 1);
   }
 }
 
-void read_labels(FieldReader& in, Service& service) {
+void read_labels(BodyFields& in, Service& service) {
   service.tags = in.texts("Tags");
   std::erase(service.tags, "");
   const std::set<std::string> once(service.tags.begin(), service.tags.end());
@@ -165,7 +164,7 @@ void read_labels(FieldReader& in, Service& service) {
 }
 
 /// Consul takes any text, so clients also send "[::1]" and "10.0.0.7:8080".
-void read_address(FieldReader& in, Service& service) {
+void read_address(BodyFields& in, Service& service) {
   service.address = in.text("Address");
   service.port = in.number("Port");
   const auto given = parse_host_port(service.address, service.port);
@@ -178,9 +177,9 @@ void read_address(FieldReader& in, Service& service) {
   }
 }
 
-void read_routing(FieldReader& in, From from, Service& service) {
+void read_routing(BodyFields& in, From from, Service& service) {
   if (const Json& given = in.value("Weights"); !given.is_null()) {
-    FieldReader weights = in.inner("Weights", given);
+    BodyFields weights = in.inner("Weights", given);
     service.weight = weights.number("Passing", 1);
     // Consul has these two defaults too.
     service.warning_weight = weights.number("Warning", from == From::file ? 1 : 0);
@@ -188,7 +187,7 @@ void read_routing(FieldReader& in, From from, Service& service) {
   }
   Json addresses;
   for (const auto& one : in.object("TaggedAddresses").items()) {
-    FieldReader address = in.inner("TaggedAddresses", one.value());
+    BodyFields address = in.inner("TaggedAddresses", one.value());
     addresses[one.key()] = {{"Address", address.text("Address")}, {"Port", address.number("Port")}};
     address.finish();
   }
@@ -196,7 +195,7 @@ void read_routing(FieldReader& in, From from, Service& service) {
 }
 
 /// Other empty objects say nothing, but this one asks for a proxy with all defaults.
-void refuse_sidecar(const FieldReader& in, const Json& service) {
+void refuse_sidecar(const BodyFields& in, const Json& service) {
   const Json& connect = in.inner("Service", service).value("Connect");
   if (connect.is_structured() && in.inner("Connect", connect).has("SidecarService")) {
     in.refuse("Connect: rollcall has no service mesh; remove the sidecar");
@@ -205,10 +204,10 @@ void refuse_sidecar(const FieldReader& in, const Json& service) {
 
 template <class Read>
 auto read_body(const Json& body, From from, Read read)
-    -> std::expected<std::invoke_result_t<Read, FieldReader&>, std::string> {
+    -> std::expected<std::invoke_result_t<Read, BodyFields&>, std::string> {
   if (!body.is_object()) return std::unexpected("the body must be an object");
   std::string problem;
-  FieldReader in(body, problem, from == From::file);
+  BodyFields in(body, problem, from == From::file);
   auto made = read(in);
   if (!problem.empty()) return std::unexpected(problem);
   return made;
@@ -217,7 +216,7 @@ auto read_body(const Json& body, From from, Read read)
 }  // namespace
 
 std::expected<Service, std::string> service_in(const Json& body, From from) {
-  return read_body(body, from, [from, &body](FieldReader& in) {
+  return read_body(body, from, [from, &body](BodyFields& in) {
     Service service{.id = in.text("ID"), .name = in.text("Name")};
     if (service.name.empty()) in.refuse("Missing service name");
     if (service.id.empty()) service.id = service.name;
@@ -232,7 +231,7 @@ std::expected<Service, std::string> service_in(const Json& body, From from) {
 }
 
 std::expected<RegisterCheck, std::string> check_in(const Json& body, From from) {
-  return read_body(body, from, [from](FieldReader& in) {
+  return read_body(body, from, [from](BodyFields& in) {
     RegisterCheck made = read_check(in, from);
     if (made.check.name.empty() && made.service.empty()) in.refuse("Missing check name");
     if (made.check.id.empty()) made.check.id = made.check.name;
@@ -242,7 +241,7 @@ std::expected<RegisterCheck, std::string> check_in(const Json& body, From from) 
 }
 
 std::expected<ReportCheck, std::string> report_in(const Json& body) {
-  return read_body(body, From::request, [](FieldReader& in) {
+  return read_body(body, From::request, [](BodyFields& in) {
     if (in.text("Status").empty()) in.wrong("Status", "", "passing, warning or critical");
     return ReportCheck{.health = status_in(in), .note = in.text("Output")};
   });

@@ -74,10 +74,11 @@ void DiscoveryPorts::start_dns(const Host& host, const schema::Settings& setting
 
 void DiscoveryPorts::start_consul(const Host& host, const schema::Settings& settings) {
   audit_ = std::make_unique<Audit>(host.log);
-  consul::ConsulApi::Setup setup{.place = {.datacenter = settings.cluster},
-                                 .guard = http::Guard(consul_server_->address(), host.own_names),
-                                 .knows_services = host.knows_services,
-                                 .audit = audit_.get()};
+  consul::ConsulApi::Setup setup{
+      .place = {.datacenter = settings.cluster},
+      .guard = http::BrowserGuard(consul_server_->address(), host.own_names),
+      .knows_services = host.knows_services,
+      .audit = audit_.get()};
   if (!settings.token_file.empty()) {
     gate_ = std::make_unique<TokenGate>(settings.token_file, host.complain, TokenGate::Clock::now(),
                                         &host.token_log);

@@ -47,7 +47,7 @@ class DiscoveryPorts {
     http::Policy policy;
     TokenTraffic& traffic;
     TokenLog& token_log;
-    http::Guard::OwnNames own_names;
+    http::BrowserGuard::OwnNames own_names;
   };
   void start(const Host& host, const schema::Settings& settings);
   /// Null if Consul's API is off.

@@ -211,7 +211,7 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
       .monitor = &monitor_,
       .limits = &limits_,
       .socket_file = config_.get()->settings.http_socket};
-  router_.emplace(make_api(context, http::Guard(server_->address(), own_names_)));
+  router_.emplace(make_api(context, http::BrowserGuard(server_->address(), own_names_)));
   if (!sign_in_) return;
   router_->set_gate([this](const http::Request& request, http::Right needed) {
     auto refusal = sign_in_->objection(request, needed, Clock::now());

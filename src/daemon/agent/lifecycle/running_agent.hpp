@@ -139,7 +139,7 @@ class RunningAgent {
   /// The log has no other member, as after `recover`, so the peers that it remembers do not count.
   std::atomic<bool> is_whole_cluster_ = false;
   Metrics metrics_;
-  http::Guard::OwnNames own_names_;
+  http::BrowserGuard::OwnNames own_names_;
   ClusterGate cluster_gate_{[this] { return monitor_.log(); },
                             [this] { return agent_.status().other_clusters; }};
   std::optional<http::Router> router_;

@@ -3,8 +3,8 @@
 #include "daemon/agent/logs/log_order.hpp"
 
 #include <algorithm>
+#include <format>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
@@ -60,7 +60,7 @@ std::expected<LogOrder, std::string> parse_log_order(std::string_view payload) {
       api::from_json(*json, api::Source::peer, api::LogOrder{.begin_ms = default_begin.count()});
   if (!read) {
     const auto& [field, message] = read.error();
-    return std::unexpected(fmt::format("the order is not understood: {}{}{}", field,
+    return std::unexpected(std::format("the order is not understood: {}{}{}", field,
                                        field.empty() ? "" : ": ", message));
   }
   LogOrder order;

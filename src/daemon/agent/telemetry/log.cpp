@@ -5,29 +5,29 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <cerrno>
 #include <chrono>
 #include <climits>
 #include <cstdlib>
+#include <ctime>
+#include <filesystem>
+#include <format>
 #include <mutex>
+#include <system_error>
 #include <utility>
-#include <vector>
 
-#include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/basic_file_sink.h>
-#include <spdlog/sinks/dist_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/unicode_controls.hpp"
 #include "daemon/agent/api/routing/api_json.hpp"
+#include "system/io/process/os_error.hpp"
+#include "system/io/process/unique_fd.hpp"
 
 namespace rollcall::agent {
 namespace {
 
-constexpr const char* text_pattern = "%Y-%m-%dT%H:%M:%S.%e%z %v";
-constexpr const char* bare_pattern = "%v";  // the whole line is made here
 /// "error" and a space.
 constexpr std::size_t level_columns = 6;
 
@@ -53,6 +53,17 @@ std::string one_line(std::string_view text) {
   std::string line(text);
   std::ranges::replace_if(line, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
   return escape_unicode_controls(line);
+}
+
+/// "2027-01-10T05:03:14.159+01:00". The C library knows the zone without loading all of them.
+std::string local_time_text() {
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
+  const std::time_t second = std::chrono::system_clock::to_time_t(now);
+  std::tm local{};
+  ::localtime_r(&second, &local);
+  const std::chrono::seconds offset(local.tm_gmtoff);
+  return std::format("{:%FT%T}{}{:%R}", now + offset, local.tm_gmtoff < 0 ? '-' : '+',
+                     std::chrono::abs(offset));
 }
 
 std::string text_line(LogLevel level, std::string_view message, const LogFields& fields) {
@@ -97,46 +108,47 @@ std::string fields_text(const LogFields& fields) {
   return text;
 }
 
-/// The library only stamps lines and writes them; levels are filtered and named here.
 struct Log::Impl {
   explicit Impl(const schema::Settings& settings)
       : file(settings.log_file),
         is_json(settings.log_format == schema::LogFormat::json),
-        least(settings.log_level) {
-    lines.flush_on(spdlog::level::info);
-    // The library's own words about a line that it could not write go nowhere: there is nowhere.
-    lines.set_error_handler([](const std::string&) {});
-  }
+        least(settings.log_level) {}
 
   [[nodiscard]] const char* priority(LogLevel level) const {
     return is_journal ? journal_priority(level) : "";
   }
 
-  std::string line(LogLevel level, std::string_view message, const LogFields& fields) {
+  [[nodiscard]] std::string line(LogLevel level, std::string_view message,
+                                 const LogFields& fields) const {
     if (is_json) return priority(level) + json_line(level, message, fields);
     const std::string text = text_line(level, message, fields);
     if (is_journal) return priority(level) + text;  // the journal adds the time itself
-    spdlog::memory_buf_t stamped;
-    const std::scoped_lock lock(stamp_mutex);
-    stamp.format({"", spdlog::level::info, text}, stamped);
-    return {stamped.data(), stamped.size()};
+    return local_time_text() + ' ' + text;
   }
 
   void write(LogLevel level, std::string_view message, const LogFields& fields) {
     put(line(level, message, fields));
   }
 
-  void put(const std::string& text) { lines.log(spdlog::level::info, spdlog::string_view_t(text)); }
+  /// Text that cannot be written is dropped, because there is nowhere to report that.
+  void put(std::string text) {
+    text += '\n';
+    const std::scoped_lock lock(mutex);
+    for (std::string_view rest = text; !rest.empty();) {
+      const ssize_t written =
+          ::write(file.empty() ? STDERR_FILENO : opened.get(), rest.data(), rest.size());
+      if (written < 0 && errno == EINTR) continue;
+      if (written <= 0) return;
+      rest.remove_prefix(static_cast<std::size_t>(written));
+    }
+  }
 
   std::string file;
   bool is_json;
   bool is_journal = file.empty() && is_stderr_the_journal();
   std::atomic<LogLevel> least;
-  std::shared_ptr<spdlog::sinks::dist_sink_mt> sinks =
-      std::make_shared<spdlog::sinks::dist_sink_mt>();
-  spdlog::logger lines{"rollcall", sinks};
-  std::mutex stamp_mutex;
-  spdlog::pattern_formatter stamp{text_pattern, spdlog::pattern_time_type::local, ""};
+  std::mutex mutex;
+  io::UniqueFd opened;
 };
 
 Log::Log(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -178,19 +190,22 @@ void Log::record(LogLevel level, LogFields fields) const {
   impl_->put(impl_->priority(level) + whole_json(fields));
 }
 
-std::expected<void, std::string> Log::reopen() try {
-  spdlog::sink_ptr sink;
-  if (impl_->file.empty()) {
-    sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
-  } else {
-    sink = std::make_shared<spdlog::sinks::basic_file_sink_mt>(impl_->file);
+std::expected<void, std::string> Log::reopen() {
+  if (impl_->file.empty()) return {};
+  std::error_code ignored;  // opening the file then fails, and says why
+  std::filesystem::create_directories(std::filesystem::path(impl_->file).parent_path(), ignored);
+  constexpr mode_t readable = 0666;
+  io::UniqueFd opened(
+      ::open(impl_->file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, readable));
+  if (opened.get() < 0) {
+    const std::string why = io::os_text(errno);
+    return std::unexpected("cannot open " + impl_->file + " for writing: " + why);
   }
-  sink->set_formatter(std::make_unique<spdlog::pattern_formatter>(bare_pattern));
-  impl_->sinks->set_sinks({std::move(sink)});
+  const std::scoped_lock lock(impl_->mutex);
+  impl_->opened = std::move(opened);
   return {};
-} catch (const spdlog::spdlog_ex& error) {
-  return std::unexpected(error.what());
 }
+
 void Log::set_level(LogLevel level) {
   impl_->least = level;
 }

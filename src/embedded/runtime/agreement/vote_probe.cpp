@@ -110,7 +110,7 @@ class VoteProbe final : ExchangeHost {
   std::optional<Address> foreigner_;
   std::string foreigner_name_;
   wire::Envelope envelope_;
-  Exchanges exchanges_;
+  ExchangeStreams exchanges_;
 };
 
 }  // namespace

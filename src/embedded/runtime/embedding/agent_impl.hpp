@@ -54,7 +54,7 @@ class Agent::Impl {
   [[nodiscard]] runtime::NodeLoop& node_loop() const { return *node_loop_; }
   [[nodiscard]] const Options& options() const { return options_; }
   [[nodiscard]] const std::shared_ptr<runtime::NoticeBoard>& board() const { return board_; }
-  [[nodiscard]] runtime::Dispatcher& dispatcher() { return dispatcher_; }
+  [[nodiscard]] runtime::EventDispatcher& dispatcher() { return dispatcher_; }
 
  private:
   Impl(std::shared_ptr<Loop> loop, Options options, runtime::NodeSetup setup,
@@ -70,7 +70,7 @@ class Agent::Impl {
   std::shared_ptr<runtime::AgreementLoop> agreement_;  // null where there is none
   std::unique_ptr<runtime::GroupsImpl> groups_;        // as agreement_
   runtime::MemoryVoterWarning memory_voter_warning_;
-  runtime::Dispatcher dispatcher_;
+  runtime::EventDispatcher dispatcher_;
   std::atomic<bool> is_closed_ = false;
   io::ForkMark fork_;
   std::stop_source closing_;

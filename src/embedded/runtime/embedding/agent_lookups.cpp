@@ -86,7 +86,8 @@ void report_events(runtime::EventLog& log, std::uint64_t& since,
     if (batch.events.empty()) news.wait(stop, watch_interval);
     for (const auto& event : batch.events) {
       if (event->index != since + 1) {
-        io::call_shielded(callback, runtime::Dispatcher::lost_events(since + 1, event->index - 1));
+        io::call_shielded(callback,
+                          runtime::EventDispatcher::lost_events(since + 1, event->index - 1));
       }
       if (stop.stop_requested()) return;
       since = event->index;

@@ -2,20 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "embedded/runtime/etcd/api.hpp"
 
-#include <array>
-#include <charconv>
 #include <chrono>
+#include <span>
 #include <utility>
 
 #include <nlohmann/json.hpp>
+
+#include "base/numbers.hpp"
+#include "protocol/seal/base64.hpp"
 
 namespace rollcall::runtime::etcd {
 namespace {
 
 using Json = nlohmann::json;
-
-constexpr std::string_view base64_digits =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 Json parse(std::string_view text) {
   return Json::parse(text, nullptr, /*allow_exceptions=*/false);
@@ -33,10 +32,7 @@ std::int64_t number(const Json& object, const char* name) {
   const Json& value = member(object, name);
   if (value.is_number_integer()) return value.get<std::int64_t>();
   if (!value.is_string()) return 0;
-  const auto& text = value.get_ref<const std::string&>();
-  std::int64_t result = 0;
-  std::from_chars(text.data(), text.data() + text.size(), result);
-  return result;
+  return leading_number<std::int64_t>(value.get_ref<const std::string&>()).value_or(0);
 }
 
 std::string text(const Json& object, const char* name) {
@@ -119,47 +115,15 @@ std::optional<OpResult> op_result(const Json& json) {
 }  // namespace
 
 std::string base64(std::string_view bytes) {
-  std::string result;
-  result.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    std::uint32_t word = 0;
-    for (std::size_t i = 0; i < 3; ++i) {
-      const bool is_there = at + i < bytes.size();
-      word = word << 8U | (is_there ? static_cast<unsigned char>(bytes[at + i]) : 0U);
-    }
-    const std::size_t there = std::min<std::size_t>(3, bytes.size() - at);
-    for (std::size_t i = 0; i < 4; ++i) {
-      result += i <= there ? base64_digits[word >> (18U - 6U * i) & 63U] : '=';
-    }
-  }
-  return result;
+  return seal::to_base64(std::as_bytes(std::span(bytes)));
 }
 
 std::optional<std::string> from_base64(std::string_view text) {
-  static constexpr auto values = [] {
-    std::array<int, 256> table{};
-    table.fill(-1);
-    for (std::size_t i = 0; i < base64_digits.size(); ++i) {
-      table[static_cast<unsigned char>(base64_digits[i])] = static_cast<int>(i);
-    }
-    return table;
-  }();
-  if (text.size() % 4 != 0) return std::nullopt;
-  while (!text.empty() && text.size() % 4 != 2 && text.back() == '=') text.remove_suffix(1);
-  std::string result;
-  result.reserve(text.size() * 3 / 4);
-  std::uint32_t word = 0;
-  unsigned bits = 0;
-  for (const char symbol : text) {
-    const int value = values[static_cast<unsigned char>(symbol)];
-    if (value < 0) return std::nullopt;
-    word = word << 6U | static_cast<std::uint32_t>(value);
-    bits += 6;
-    if (bits < 8) continue;
-    bits -= 8;
-    result += static_cast<char>(word >> bits & 0xFFU);
-  }
-  return result;
+  std::string bytes(text.size() / 4 * 3, '\0');
+  const auto size = seal::decode_base64(text, std::as_writable_bytes(std::span(bytes)));
+  if (!size) return std::nullopt;
+  bytes.resize(*size);
+  return bytes;
 }
 
 std::string txn_json(const Txn& txn) {

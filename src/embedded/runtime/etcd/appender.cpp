@@ -15,7 +15,7 @@ constexpr Patience append_patience{.attempt = 3s, .total = 10s};
 
 }  // namespace
 
-Appender::Appender(Client& client, const Keys& keys, AppenderHost& host)
+Appender::Appender(EtcdClient& client, const Keys& keys, AppenderHost& host)
     : client_(client),
       keys_(keys),
       host_(host) {}

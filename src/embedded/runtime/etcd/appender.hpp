@@ -55,7 +55,7 @@ class Appender {
   static constexpr std::size_t waiting_max = 65'536;
   static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;
 
-  Appender(Client& client, const Keys& keys, AppenderHost& host);
+  Appender(EtcdClient& client, const Keys& keys, AppenderHost& host);
 
   void lead(const Mandate& mandate, std::uint64_t next);
   /// Refuses everything that is not in the log as far as is known.
@@ -72,7 +72,7 @@ class Appender {
   void on_written(const std::string& value, std::size_t commands);
   void refuse_entry(const std::string& message);
 
-  Client& client_;
+  EtcdClient& client_;
   const Keys& keys_;
   AppenderHost& host_;
   Scope scope_;

@@ -20,8 +20,9 @@ constexpr int tries_a_lease = 3;
 
 }  // namespace
 
-Candidacy::Candidacy(boost::asio::io_context& io, Client& client, const Keys& keys,
-                     std::string self, Duration ttl, std::uint64_t seed, std::function<void()> lost)
+WriterCandidacy::WriterCandidacy(boost::asio::io_context& io, EtcdClient& client, const Keys& keys,
+                                 std::string self, Duration ttl, std::uint64_t seed,
+                                 std::function<void()> lost)
     : client_(client),
       keys_(keys),
       self_(std::move(self)),
@@ -32,21 +33,21 @@ Candidacy::Candidacy(boost::asio::io_context& io, Client& client, const Keys& ke
       keep_timer_(io),
       lost_timer_(io) {}
 
-void Candidacy::set_willing(bool is_willing) {
+void WriterCandidacy::set_willing(bool is_willing) {
   is_willing_ = is_willing;
   if (is_willing_) return consider();
   stand_timer_.cancel();
 }
 
-void Candidacy::set_members(std::size_t count) {
+void WriterCandidacy::set_members(std::size_t count) {
   members_ = std::max<std::size_t>(1, count);
 }
 
-bool Candidacy::is_own(const Leader& leader) const {
+bool WriterCandidacy::is_own(const Leader& leader) const {
   return lease_ != 0 && leader.claim.claim == claim_ && leader.claim.name == self_;
 }
 
-void Candidacy::on_leader(const std::optional<Leader>& leader, Revision log_begun_at) {
+void WriterCandidacy::on_leader(const std::optional<Leader>& leader, Revision log_begun_at) {
   log_begun_at_ = log_begun_at;
   is_known_ = true;
   leader_ = leader;
@@ -57,7 +58,7 @@ void Candidacy::on_leader(const std::optional<Leader>& leader, Revision log_begu
   consider();
 }
 
-void Candidacy::consider() {
+void WriterCandidacy::consider() {
   const bool is_free = is_known_ && !leader_ && !is_claiming_ && lease_ == 0;
   if (!is_willing_ || !is_free || stand_timer_.is_set()) return;
   const Duration longest =
@@ -66,7 +67,7 @@ void Candidacy::consider() {
   stand_timer_.after(handicap_ + prng_.between(Duration{}, longest), [this] { stand(); });
 }
 
-void Candidacy::stand() {
+void WriterCandidacy::stand() {
   is_claiming_ = true;
   claim_ = prng_.next();
   const auto asked = Clock::now();
@@ -81,7 +82,7 @@ void Candidacy::stand() {
                       }));
 }
 
-void Candidacy::claim() {
+void WriterCandidacy::claim() {
   const Claim claim{.name = self_, .claim = claim_};
   const Txn txn{
       .conditions = {{.key = keys_.leader()}, {.key = keys_.meta(), .revision = log_begun_at_}},
@@ -92,7 +93,7 @@ void Candidacy::claim() {
       scope_.wrap([this](const std::expected<TxnResult, Failure>& answer) { on_claimed(answer); }));
 }
 
-void Candidacy::on_claimed(const std::expected<TxnResult, Failure>& answer) {
+void WriterCandidacy::on_claimed(const std::expected<TxnResult, Failure>& answer) {
   if (!answer) return stand_again_later(answer.error().message);
   is_claiming_ = false;
   trouble_.clear();
@@ -105,7 +106,7 @@ void Candidacy::on_claimed(const std::expected<TxnResult, Failure>& answer) {
   consider();
 }
 
-void Candidacy::stand_again_later(const std::string& why) {
+void WriterCandidacy::stand_again_later(const std::string& why) {
   trouble_ = why;
   is_claiming_ = false;
   give_lease_up();
@@ -117,11 +118,11 @@ void Candidacy::stand_again_later(const std::string& why) {
 
 // --- the lease ----------------------------------------------------------------------------------
 
-void Candidacy::keep_alive_later() {
+void WriterCandidacy::keep_alive_later() {
   keep_timer_.after(ttl_ / renewals_a_lease, [this] { keep_alive(); });
 }
 
-void Candidacy::keep_alive() {
+void WriterCandidacy::keep_alive() {
   const auto asked = Clock::now();
   const Duration share = ttl_ / tries_a_lease;
   client_.keep_alive(lease_, {.attempt = share, .total = share * 2},
@@ -130,8 +131,8 @@ void Candidacy::keep_alive() {
                      }));
 }
 
-void Candidacy::on_kept_alive(Clock::time_point asked,
-                              const std::expected<LeaseGrant, Failure>& answer) {
+void WriterCandidacy::on_kept_alive(Clock::time_point asked,
+                                    const std::expected<LeaseGrant, Failure>& answer) {
   const bool has_ended = answer ? answer->ttl <= Duration{} : answer.error().is_refused;
   if (has_ended) return lose();
   if (!answer) return keep_alive();
@@ -139,19 +140,19 @@ void Candidacy::on_kept_alive(Clock::time_point asked,
   keep_alive_later();
 }
 
-void Candidacy::hold_until(Clock::time_point end) {
+void WriterCandidacy::hold_until(Clock::time_point end) {
   const Duration left = std::max(Duration{}, Duration(end - Clock::now()));
   lost_timer_.after(left, [this] { lose(); });
 }
 
-void Candidacy::lose() {
+void WriterCandidacy::lose() {
   is_claiming_ = false;
   give_lease_up();
   lost_();
   consider();
 }
 
-void Candidacy::give_lease_up() {
+void WriterCandidacy::give_lease_up() {
   scope_.reset();
   keep_timer_.cancel();
   lost_timer_.cancel();
@@ -160,12 +161,12 @@ void Candidacy::give_lease_up() {
 
 // --- giving it back -----------------------------------------------------------------------------
 
-Txn Candidacy::removal(std::uint64_t term) const {
+Txn WriterCandidacy::removal(std::uint64_t term) const {
   return {.conditions = {{.key = keys_.leader(), .revision = static_cast<Revision>(term)}},
           .then = {DeleteOp{.key = keys_.leader()}}};
 }
 
-void Candidacy::resign(std::function<void()> done) {
+void WriterCandidacy::resign(std::function<void()> done) {
   set_willing(false);
   const std::optional<Leader> own = leader_ && is_own(*leader_) ? leader_ : std::nullopt;
   is_claiming_ = false;
@@ -180,11 +181,11 @@ void Candidacy::resign(std::function<void()> done) {
               }));
 }
 
-void Candidacy::depose(std::uint64_t term) {
+void WriterCandidacy::depose(std::uint64_t term) {
   client_.txn(removal(term), claim_patience, [](const auto&) {});
 }
 
-void Candidacy::stop() {
+void WriterCandidacy::stop() {
   resignation_.reset();
   stand_timer_.cancel();
   give_lease_up();

@@ -28,15 +28,15 @@ namespace rollcall::runtime::etcd {
 ///
 /// Errors:  requests without an answer are retried while there is no leader.
 /// Threads: the io_context's.
-class Candidacy {
+class WriterCandidacy {
  public:
   static constexpr Duration delay_a_member = std::chrono::milliseconds(2);
   static constexpr Duration delay_max = std::chrono::milliseconds(250);
   static constexpr Duration again_after_failure = std::chrono::milliseconds(500);
 
   /// lost: the lease ended, or nothing is known of it any more.
-  Candidacy(boost::asio::io_context& io, Client& client, const Keys& keys, std::string self,
-            Duration ttl, std::uint64_t seed, std::function<void()> lost);
+  WriterCandidacy(boost::asio::io_context& io, EtcdClient& client, const Keys& keys,
+                  std::string self, Duration ttl, std::uint64_t seed, std::function<void()> lost);
 
   void set_willing(bool is_willing);
   /// How many may stand beside this one: the more, the longer each waits.
@@ -71,7 +71,7 @@ class Candidacy {
   void stand_again_later(const std::string& why);
   [[nodiscard]] Txn removal(std::uint64_t term) const;
 
-  Client& client_;
+  EtcdClient& client_;
   const Keys& keys_;
   const std::string self_;
   const Duration ttl_wanted_;

@@ -64,9 +64,9 @@ class EtcdCatchingUpTest : public testing::Test, private FollowerHost, private R
                    }};
   Keys keys_{"test"};
   EtcdConfig config_{.servers = {server_.address()}, .snapshot_entries = 10};
-  Client client_{io_, config_, nullptr};
+  EtcdClient client_{io_, config_, nullptr};
   Follower follower_{io_, client_, keys_, *this, consensus::LogId{1, 1}};
-  Reads reads_{io_, client_, keys_, io::test_deadline, *this};
+  EtcdReads reads_{io_, client_, keys_, io::test_deadline, *this};
   std::optional<std::uint64_t> end_seen_;
   std::vector<consensus::LogEvent> answers_;
 

@@ -3,10 +3,10 @@
 #include "embedded/runtime/etcd/client.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
+#include "base/numbers.hpp"
 #include "base/phrases.hpp"
 
 namespace rollcall::runtime::etcd {
@@ -21,13 +21,10 @@ constexpr unsigned misdirected_status = 421;
 constexpr std::string_view version_needed = "3.4";
 
 bool is_new_enough(std::string_view version) {
-  int major = 0;
-  int minor = 0;
-  const char* const end = version.data() + version.size();
-  const auto first = std::from_chars(version.data(), end, major);
-  if (first.ec != std::errc() || first.ptr == end || *first.ptr != '.') return false;
-  if (std::from_chars(first.ptr + 1, end, minor).ec != std::errc()) return false;
-  return major > 3 || (major == 3 && minor >= 4);
+  const auto major = take_number<int>(version);
+  const auto minor =
+      version.starts_with('.') ? leading_number<int>(version.substr(1)) : std::nullopt;
+  return major && minor && (*major > 3 || (*major == 3 && *minor >= 4));
 }
 
 template <class Result>
@@ -42,7 +39,7 @@ std::expected<Result, Failure> understood(std::expected<std::string, Failure> an
 
 }  // namespace
 
-struct Client::Call {
+struct EtcdClient::Call {
   explicit Call(boost::asio::io_context& io) : timer(io) {}
 
   std::string path;
@@ -61,8 +58,8 @@ struct Client::Call {
   std::size_t token_tries = 0;
 };
 
-Client::Client(boost::asio::io_context& io, const EtcdConfig& config,
-               std::shared_ptr<io::TlsContext> tls)
+EtcdClient::EtcdClient(boost::asio::io_context& io, const EtcdConfig& config,
+                       std::shared_ptr<io::TlsContext> tls)
     : io_(io),
       entries_(config.servers),
       servers_(std::make_shared<io::ServerList>(entries_.size())),
@@ -70,11 +67,11 @@ Client::Client(boost::asio::io_context& io, const EtcdConfig& config,
       password_(config.password),
       tls_(std::move(tls)) {}
 
-Client::~Client() {
+EtcdClient::~EtcdClient() {
   stop();
 }
 
-void Client::txn(const Txn& txn, const Patience& patience, Done<TxnResult> done) {
+void EtcdClient::txn(const Txn& txn, const Patience& patience, Done<TxnResult> done) {
   const std::size_t then = txn.then.size();
   const std::size_t otherwise = txn.otherwise.size();
   call("/v3/kv/txn", txn_json(txn), patience,
@@ -88,26 +85,26 @@ void Client::txn(const Txn& txn, const Patience& patience, Done<TxnResult> done)
        });
 }
 
-void Client::grant_lease(Duration ttl, const Patience& patience, Done<LeaseGrant> done) {
+void EtcdClient::grant_lease(Duration ttl, const Patience& patience, Done<LeaseGrant> done) {
   call("/v3/lease/grant", lease_grant_json(ttl), patience,
        [done = std::move(done)](std::expected<std::string, Failure> answer) {
          done(understood<LeaseGrant>(std::move(answer), read_lease_grant));
        });
 }
 
-void Client::keep_alive(LeaseId lease, const Patience& patience, Done<LeaseGrant> done) {
+void EtcdClient::keep_alive(LeaseId lease, const Patience& patience, Done<LeaseGrant> done) {
   call("/v3/lease/keepalive", lease_json(lease), patience,
        [done = std::move(done)](std::expected<std::string, Failure> answer) {
          done(understood<LeaseGrant>(std::move(answer), read_keep_alive));
        });
 }
 
-void Client::revoke(LeaseId lease) {
+void EtcdClient::revoke(LeaseId lease) {
   call("/v3/lease/revoke", lease_json(lease), {.attempt = 1s, .total = 2s}, [](const auto&) {});
 }
 
-void Client::call(std::string path, std::string body, const Patience& patience,
-                  Done<std::string> done) {
+void EtcdClient::call(std::string path, std::string body, const Patience& patience,
+                      Done<std::string> done) {
   auto call = std::make_shared<Call>(io_);
   call->path = std::move(path);
   call->body = std::move(body);
@@ -118,7 +115,7 @@ void Client::call(std::string path, std::string body, const Patience& patience,
   attempt(call);
 }
 
-void Client::attempt(const CallPtr& call) {
+void EtcdClient::attempt(const CallPtr& call) {
   call->server = server_;
   call->round = round_;
   call->token.clear();
@@ -136,20 +133,20 @@ void Client::attempt(const CallPtr& call) {
                 }));
 }
 
-Client::LinkPtr Client::open_link(Duration timeout, io::HttpConnection::OnOpen on_open) {
+EtcdClient::LinkPtr EtcdClient::open_link(Duration timeout, io::HttpConnection::OnOpen on_open) {
   LinkPtr link = io::make_http_connection(io_, tls_);
   link->set_listed({.list = servers_, .index = server_});
   link->open(entries_[servers_->entry_of(server_)], timeout, std::move(on_open));
   return link;
 }
 
-void Client::prepare(const CallPtr& call) {
+void EtcdClient::prepare(const CallPtr& call) {
   if (!checked_.contains(call->server)) return ask_version(call);
   if (needs_token()) return authenticate(call);
   send(call);
 }
 
-void Client::ask_version(const CallPtr& call) {
+void EtcdClient::ask_version(const CallPtr& call) {
   call->link->request(
       gateway_request("/version"), call->attempt_timeout,
       scope_.wrap([this, call](const std::expected<io::HttpResponse, io::HttpError>& answer) {
@@ -158,7 +155,7 @@ void Client::ask_version(const CallPtr& call) {
       }));
 }
 
-void Client::on_version(const CallPtr& call, const io::HttpResponse& answer) {
+void EtcdClient::on_version(const CallPtr& call, const io::HttpResponse& answer) {
   const std::optional<std::string> version = read_version(answer.body);
   if (!version) {
     const bool is_name_refused = answer.status == misdirected_status;
@@ -173,7 +170,7 @@ void Client::on_version(const CallPtr& call, const io::HttpResponse& answer) {
   prepare(call);
 }
 
-void Client::authenticate(const CallPtr& call) {
+void EtcdClient::authenticate(const CallPtr& call) {
   if (is_authenticating_) {
     keep_link(call);
     waiting_for_token_.push_back(call);
@@ -188,8 +185,8 @@ void Client::authenticate(const CallPtr& call) {
       }));
 }
 
-void Client::on_authenticated(const CallPtr& call,
-                              std::expected<io::HttpResponse, io::HttpError> answer) {
+void EtcdClient::on_authenticated(const CallPtr& call,
+                                  std::expected<io::HttpResponse, io::HttpError> answer) {
   is_authenticating_ = false;
   if (!answer) {
     on_no_token(call, answer.error());
@@ -202,7 +199,7 @@ void Client::on_authenticated(const CallPtr& call,
   for (const CallPtr& waiting : std::exchange(waiting_for_token_, {})) attempt(waiting);
 }
 
-void Client::on_no_token(const CallPtr& call, const io::HttpError& failure) {
+void EtcdClient::on_no_token(const CallPtr& call, const io::HttpError& failure) {
   const bool is_idle_link = call->is_reused;
   if (!was_closed_unanswered(failure) || is_idle_link) return on_link_failure(call, failure);
   give_server_up(call,
@@ -210,7 +207,7 @@ void Client::on_no_token(const CallPtr& call, const io::HttpError& failure) {
                          "user or password is wrong, or if authentication is disabled"});
 }
 
-void Client::on_user_refused(const CallPtr& call, const io::HttpResponse& answer) {
+void EtcdClient::on_user_refused(const CallPtr& call, const io::HttpResponse& answer) {
   const std::optional<Refusal> refusal = read_refusal(answer.body);
   if (refusal && says_users_are_off(*refusal)) {
     is_open_ = true;
@@ -224,7 +221,7 @@ void Client::on_user_refused(const CallPtr& call, const io::HttpResponse& answer
                    .message = "etcd refuses the user \"" + user_ + "\": " + refusal->message}));
 }
 
-void Client::send(const CallPtr& call) {
+void EtcdClient::send(const CallPtr& call) {
   call->token = token_;
   call->link->request(
       gateway_request(call->path, call->body, token_), call->attempt_timeout,
@@ -234,7 +231,7 @@ void Client::send(const CallPtr& call) {
       }));
 }
 
-void Client::on_answer(const CallPtr& call, io::HttpResponse answer) {
+void EtcdClient::on_answer(const CallPtr& call, io::HttpResponse answer) {
   // A stream's error may come with status 200.
   if (answer.status != ok_status || answer.body.starts_with("{\"error\"")) {
     return on_refusal(call, answer);
@@ -245,7 +242,7 @@ void Client::on_answer(const CallPtr& call, io::HttpResponse answer) {
   finish(call, std::move(answer.body));
 }
 
-void Client::on_refusal(const CallPtr& call, const io::HttpResponse& answer) {
+void EtcdClient::on_refusal(const CallPtr& call, const io::HttpResponse& answer) {
   const std::optional<Refusal> refusal = read_refusal(answer.body);
   const Cure cure = refusal ? cure_of(*refusal) : Cure::other_server;
   if (cure == Cure::new_token && drop_token(call)) return prepare(call);
@@ -260,7 +257,7 @@ void Client::on_refusal(const CallPtr& call, const io::HttpResponse& answer) {
 }
 
 /// Whether the call is worth another try, with a new token.
-bool Client::drop_token(const CallPtr& call) {
+bool EtcdClient::drop_token(const CallPtr& call) {
   if (user_.empty() || call->token_tries >= token_tries_max) return false;
   ++call->token_tries;
   is_open_ = false;
@@ -269,7 +266,7 @@ bool Client::drop_token(const CallPtr& call) {
   return true;
 }
 
-void Client::on_link_failure(const CallPtr& call, const io::HttpError& failure) {
+void EtcdClient::on_link_failure(const CallPtr& call, const io::HttpError& failure) {
   // Servers close connections that nobody uses, and those of some versions do so in place of
   // refusing a token.
   const bool may_be_token = !call->is_reused && !call->token.empty();
@@ -280,7 +277,7 @@ void Client::on_link_failure(const CallPtr& call, const io::HttpError& failure) 
   give_server_up(call, {.why = error_text(failure)});
 }
 
-void Client::give_server_up(const CallPtr& call, const ServerFault& fault) {
+void EtcdClient::give_server_up(const CallPtr& call, const ServerFault& fault) {
   drop_link(call);
   next_server(call->round, call->server, fault);
   ++call->failures;
@@ -294,7 +291,7 @@ void Client::give_server_up(const CallPtr& call, const ServerFault& fault) {
 }
 
 /// The current server works, so no call needs to wait any longer for one that was given up.
-void Client::move_stranded_calls() {
+void EtcdClient::move_stranded_calls() {
   if (is_authenticating_) return;  // other calls wait for the outcome of that one
   for (const CallPtr& call : calls_) {
     if (!call->link || call->server == server_) continue;
@@ -303,25 +300,25 @@ void Client::move_stranded_calls() {
   }
 }
 
-void Client::finish(const CallPtr& call, std::expected<std::string, Failure> result) {
+void EtcdClient::finish(const CallPtr& call, std::expected<std::string, Failure> result) {
   drop_link(call);
   calls_.erase(call);
   const Done<std::string> done = std::move(call->done);
   done(std::move(result));
 }
 
-void Client::keep_link(const CallPtr& call) {
+void EtcdClient::keep_link(const CallPtr& call) {
   if (call->round == round_ && idle_.size() < idle_links_max) {
     idle_.push_back(std::exchange(call->link, nullptr));
   }
   drop_link(call);
 }
 
-void Client::drop_link(const CallPtr& call) {
+void EtcdClient::drop_link(const CallPtr& call) {
   if (const LinkPtr link = std::exchange(call->link, nullptr)) link->close();
 }
 
-void Client::next_server(std::uint64_t round, std::size_t server, const ServerFault& fault) {
+void EtcdClient::next_server(std::uint64_t round, std::size_t server, const ServerFault& fault) {
   if (faults_.empty()) failing_since_ = Clock::now();
   faults_[server] = fault;
   if (round != round_) return;  // another call has left it already
@@ -332,12 +329,12 @@ void Client::next_server(std::uint64_t round, std::size_t server, const ServerFa
   end_watch();
 }
 
-std::string Client::trouble() const {
+std::string EtcdClient::trouble() const {
   if (faults_.empty() || Clock::now() - failing_since_ < silence_tolerated) return {};
   return text_of(faults_);
 }
 
-std::string Client::text_of(const Faults& faults) const {
+std::string EtcdClient::text_of(const Faults& faults) const {
   std::map<std::string, std::string> servers_by_reason;
   bool is_setup = false;
   for (const auto& [server, fault] : faults) {
@@ -354,7 +351,7 @@ std::string Client::text_of(const Faults& faults) const {
          "; check that a majority of its servers run and are reachable from here";
 }
 
-void Client::stop() {
+void EtcdClient::stop() {
   scope_.reset();
   unwatch();
   for (const CallPtr& call : std::exchange(calls_, {})) {
@@ -367,8 +364,8 @@ void Client::stop() {
 
 // --- the stream of changes ----------------------------------------------------------------------
 
-void Client::watch(const std::string& key, const std::string& end, Revision since,
-                   std::function<void(WatchNews)> news, std::function<void()> ended) {
+void EtcdClient::watch(const std::string& key, const std::string& end, Revision since,
+                       std::function<void(WatchNews)> news, std::function<void()> ended) {
   unwatch();
   watch_ended_ = std::move(ended);
   const io::HttpRequest request = gateway_request("/v3/watch", watch_json(key, end, since), token_);
@@ -382,7 +379,7 @@ void Client::watch(const std::string& key, const std::string& end, Revision sinc
       }));
 }
 
-void Client::begin_watch(const io::HttpRequest& request, std::function<void(WatchNews)> news) {
+void EtcdClient::begin_watch(const io::HttpRequest& request, std::function<void(WatchNews)> news) {
   read_lines(*watch_, request, 3s,
              watch_scope_.wrap([this, news = std::move(news)](std::string_view line) {
                std::optional<WatchNews> read = read_watch(line);
@@ -392,13 +389,13 @@ void Client::begin_watch(const io::HttpRequest& request, std::function<void(Watc
              watch_scope_.wrap([this](const std::string&) { end_watch(); }));
 }
 
-void Client::end_watch() {
+void EtcdClient::end_watch() {
   const auto ended = std::exchange(watch_ended_, nullptr);
   unwatch();
   if (ended) ended();
 }
 
-void Client::unwatch() {
+void EtcdClient::unwatch() {
   watch_scope_.reset();
   watch_ended_ = nullptr;
   if (const LinkPtr link = std::exchange(watch_, nullptr)) link->close();

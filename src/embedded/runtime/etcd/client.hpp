@@ -51,7 +51,7 @@ struct Patience {
 ///          must change in etcd's configuration.
 /// Limits:  connections kept without a call: idle_links_max; one more for each call under way.
 /// Threads: the io_context's.
-class Client {
+class EtcdClient {
  public:
   static constexpr std::size_t idle_links_max = 4;
   static constexpr Duration connect_timeout = std::chrono::milliseconds(1500);
@@ -63,11 +63,11 @@ class Client {
   template <class Result>
   using Done = std::function<void(std::expected<Result, Failure>)>;
 
-  Client(boost::asio::io_context& io, const EtcdConfig& config,
-         std::shared_ptr<io::TlsContext> tls);
-  ~Client();
-  Client(const Client&) = delete;
-  Client& operator=(const Client&) = delete;
+  EtcdClient(boost::asio::io_context& io, const EtcdConfig& config,
+             std::shared_ptr<io::TlsContext> tls);
+  ~EtcdClient();
+  EtcdClient(const EtcdClient&) = delete;
+  EtcdClient& operator=(const EtcdClient&) = delete;
 
   void txn(const Txn& txn, const Patience& patience, Done<TxnResult> done);
   void grant_lease(Duration ttl, const Patience& patience, Done<LeaseGrant> done);

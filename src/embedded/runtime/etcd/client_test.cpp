@@ -30,13 +30,13 @@ class EtcdClientTest : public testing::Test {
     servers_.push_back(std::make_unique<FakeEtcd>(io_, std::move(answering)));
     return *servers_.back();
   }
-  Client& client(const std::string& user = {}) {
+  EtcdClient& client(const std::string& user = {}) {
     EtcdConfig config{.user = user, .password = "p"};
     for (const auto& server : servers_) config.servers.push_back(server->address());
-    client_ = std::make_unique<Client>(io_, config, nullptr);
+    client_ = std::make_unique<EtcdClient>(io_, config, nullptr);
     return *client_;
   }
-  std::expected<TxnResult, Failure> txn(Client& client) {
+  std::expected<TxnResult, Failure> txn(EtcdClient& client) {
     std::optional<std::expected<TxnResult, Failure>> result;
     client.txn({}, short_patience, [&](auto answer) { result = std::move(answer); });
     EXPECT_TRUE(run_until(io_, [&] { return result.has_value(); }));
@@ -45,7 +45,7 @@ class EtcdClientTest : public testing::Test {
 
   boost::asio::io_context io_;
   std::vector<std::unique_ptr<FakeEtcd>> servers_;
-  std::unique_ptr<Client> client_;
+  std::unique_ptr<EtcdClient> client_;
 };
 
 TEST_F(EtcdClientTest, KeepsALeaseAliveByAnotherServerWhileOneHasNoLeader) {
@@ -98,7 +98,7 @@ TEST_F(EtcdClientTest, FetchesANewTokenWhenItsOwnOnlyHasTheConnectionClosed) {
     }
     return FakeEtcd::Answer{.body = empty_txn_answer, .is_closed = request.token != valid};
   });
-  Client& user = client("u");
+  EtcdClient& user = client("u");
   ASSERT_TRUE(txn(user));
 
   valid = "t.2";
@@ -118,7 +118,7 @@ TEST_F(EtcdClientTest, FetchesOneTokenForAllCallsWhoseTokenHasEnded) {
     return FakeEtcd::Answer{.status = 401,
                             .body = R"({"code":16,"message":"etcdserver: invalid auth token"})"};
   });
-  Client& user = client("u");
+  EtcdClient& user = client("u");
   ASSERT_TRUE(txn(user));
   valid = "t.2";
 

@@ -93,11 +93,11 @@ class EtcdLog final : public LogEngine,
   LogHost& host_;
   const Keys keys_;
   Scope scope_;
-  Client client_;
+  EtcdClient client_;
   Follower follower_;
-  Candidacy candidacy_;
+  WriterCandidacy candidacy_;
   Appender appender_;
-  Reads reads_;
+  EtcdReads reads_;
   Snapshotter snapshotter_;
   WriterMonitor monitor_;
   Timer look_timer_;

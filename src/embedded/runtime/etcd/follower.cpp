@@ -8,7 +8,7 @@
 
 namespace rollcall::runtime::etcd {
 
-Follower::Follower(boost::asio::io_context& io, Client& client, const Keys& keys,
+Follower::Follower(boost::asio::io_context& io, EtcdClient& client, const Keys& keys,
                    FollowerHost& host, consensus::LogId log_to_begin)
     : client_(client),
       keys_(keys),

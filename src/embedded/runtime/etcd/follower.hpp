@@ -56,7 +56,7 @@ class Follower {
   static constexpr Duration again_later = std::chrono::seconds(2);
   static constexpr Duration watch_lag_max = std::chrono::milliseconds(500);
 
-  Follower(boost::asio::io_context& io, Client& client, const Keys& keys, FollowerHost& host,
+  Follower(boost::asio::io_context& io, EtcdClient& client, const Keys& keys, FollowerHost& host,
            consensus::LogId log_to_begin);
 
   void sync();
@@ -109,7 +109,7 @@ class Follower {
   void hold_up(Fed fed);
   void fail(std::string why, Duration delay);
 
-  Client& client_;
+  EtcdClient& client_;
   const Keys& keys_;
   FollowerHost& host_;
   const consensus::LogId log_to_begin_;

@@ -3,13 +3,13 @@
 #include "embedded/runtime/etcd/layout.hpp"
 
 #include <bit>
-#include <charconv>
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
 #include "base/byte_cursor.hpp"
 #include "base/ids.hpp"
+#include "base/numbers.hpp"
 #include "protocol/registry/limits.hpp"
 
 namespace rollcall::runtime::etcd {
@@ -27,10 +27,7 @@ static_assert(registry::command_bytes_max + proposal_length_bytes + proposal_hea
               entry_bytes_max);
 
 std::optional<std::uint64_t> from_hex(std::string_view text) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, 16);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  return parse_number<std::uint64_t>(text, 16);
 }
 
 void put(std::string& out, std::uint64_t value, std::size_t bytes) {

@@ -21,8 +21,8 @@ constexpr int pulses_missed_max = 3;
 
 }  // namespace
 
-Reads::Reads(boost::asio::io_context& io, Client& client, const Keys& keys, Duration pulse,
-             ReadsHost& host)
+EtcdReads::EtcdReads(boost::asio::io_context& io, EtcdClient& client, const Keys& keys,
+                     Duration pulse, ReadsHost& host)
     : client_(client),
       keys_(keys),
       pulse_(pulse),
@@ -30,12 +30,12 @@ Reads::Reads(boost::asio::io_context& io, Client& client, const Keys& keys, Dura
       timer_(io),
       overlap_timer_(io) {}
 
-void Reads::start() {
+void EtcdReads::start() {
   ask();
   timer_.after(pulse_, [this] { on_pulse(); });
 }
 
-void Reads::stop() {
+void EtcdReads::stop() {
   scope_.reset();
   timer_.cancel();
   overlap_timer_.cancel();
@@ -43,7 +43,7 @@ void Reads::stop() {
   pending_.clear();
 }
 
-void Reads::read(consensus::ReadToken token) {
+void EtcdReads::read(consensus::ReadToken token) {
   if (tokens_ >= tokens_max) {
     return host_.on_read(
         consensus::ReadFailed{.token = token, .why = consensus::LogRefusal::overloaded});
@@ -60,18 +60,18 @@ void Reads::read(consensus::ReadToken token) {
 
 /// A silent server is left after a second. But if etcd's leader has a slow disk, all servers are
 /// slow, and changing between them would only keep every question from being answered.
-Patience Reads::patience() const {
+Patience EtcdReads::patience() const {
   const bool is_recent = Clock::now() - slowest_at_ < slowness_memory;
   const Duration attempt = std::clamp<Duration>(is_recent ? 2 * slowest_ : 0s, 1s, 3s);
   return {.attempt = attempt, .total = 2 * attempt};
 }
 
-bool Reads::may_ask() const {
+bool EtcdReads::may_ask() const {
   if (next_.empty()) return reading_ == 0 && !is_pulsing_;
   return reading_ == 0 || (!overlap_timer_.is_set() && reading_ < Timing::reads_overlapping_max);
 }
 
-void Reads::ask() {
+void EtcdReads::ask() {
   if (!may_ask()) return;
   if (next_.empty()) {
     is_pulsing_ = true;
@@ -107,7 +107,8 @@ void Reads::ask() {
               }));
 }
 
-void Reads::on_answer(const Question& question, const std::expected<TxnResult, Failure>& answer) {
+void EtcdReads::on_answer(const Question& question,
+                          const std::expected<TxnResult, Failure>& answer) {
   const Time now = Clock::now();
   if (now - question.asked >= slowest_ || now - slowest_at_ >= slowness_memory) {
     slowest_ = now - question.asked;
@@ -141,12 +142,12 @@ void Reads::on_answer(const Question& question, const std::expected<TxnResult, F
   answer_pending();
 }
 
-void Reads::on_applied(std::uint64_t applied) {
+void EtcdReads::on_applied(std::uint64_t applied) {
   applied_ = applied;
   answer_pending();
 }
 
-void Reads::answer_pending() {
+void EtcdReads::answer_pending() {
   // An answer that has overtaken another one holds it up no longer than its own reads.
   while (!pending_.empty() && pending_.front().index <= applied_) {
     const Pending done = std::move(pending_.front());
@@ -159,7 +160,7 @@ void Reads::answer_pending() {
   }
 }
 
-void Reads::on_pulse() {
+void EtcdReads::on_pulse() {
   timer_.after(pulse_, [this] { on_pulse(); });
   const Time now = Clock::now();
   while (!pending_.empty() && now - pending_.front().asked > answer_max) {
@@ -171,20 +172,20 @@ void Reads::on_pulse() {
   ask();
 }
 
-void Reads::fail(const Tokens& tokens) {
+void EtcdReads::fail(const Tokens& tokens) {
   tokens_ -= tokens.size();
   for (const consensus::ReadToken token : tokens) {
     host_.on_read(consensus::ReadFailed{.token = token, .why = consensus::LogRefusal::no_leader});
   }
 }
 
-Duration Reads::stale_for() const {
+Duration EtcdReads::stale_for() const {
   if (!fresh_at_) return Duration::max();
   const Duration since = Clock::now() - *fresh_at_;
   return since <= pulse_ * pulses_missed_max ? Duration{} : since;
 }
 
-bool Reads::is_in_touch() const {
+bool EtcdReads::is_in_touch() const {
   return Clock::now() - answered_at_ <= pulse_ * 3 / 2;
 }
 

@@ -49,14 +49,14 @@ class ReadsHost {
 ///
 /// Limits:  tokens_max reads at once.
 /// Threads: the io_context's.
-class Reads {
+class EtcdReads {
  public:
   static constexpr std::size_t tokens_max = 65'536;
   static constexpr Duration catch_up_max = std::chrono::seconds(2);
   static constexpr Duration answer_max = std::chrono::seconds(5);
 
-  Reads(boost::asio::io_context& io, Client& client, const Keys& keys, Duration pulse,
-        ReadsHost& host);
+  EtcdReads(boost::asio::io_context& io, EtcdClient& client, const Keys& keys, Duration pulse,
+            ReadsHost& host);
 
   void start();
   void stop();
@@ -90,7 +90,7 @@ class Reads {
   void fail(const Tokens& tokens);
   void answer_pending();
 
-  Client& client_;
+  EtcdClient& client_;
   const Keys& keys_;
   const Duration pulse_;
   ReadsHost& host_;

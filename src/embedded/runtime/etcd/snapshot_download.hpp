@@ -22,7 +22,7 @@ class SnapshotDownload {
  public:
   using Done = std::function<void(std::expected<ByteVector, std::string>)>;
 
-  SnapshotDownload(Client& client, const Keys& keys) : client_(client), keys_(keys) {}
+  SnapshotDownload(EtcdClient& client, const Keys& keys) : client_(client), keys_(keys) {}
 
   /// In place of what was loaded before. Done runs once, later.
   void load(const Manifest& manifest, Revision revision, Done done);
@@ -33,7 +33,7 @@ class SnapshotDownload {
   void on_piece(const std::expected<TxnResult, Failure>& answer);
   void finish(std::expected<ByteVector, std::string> result);
 
-  Client& client_;
+  EtcdClient& client_;
   const Keys& keys_;
   Scope scope_;
   Manifest manifest_;

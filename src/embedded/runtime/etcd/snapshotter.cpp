@@ -56,7 +56,7 @@ std::expected<Snapshotter::Made, std::string> make_snapshot(const Snapshotter::J
   return made;
 }
 
-Snapshotter::Snapshotter(boost::asio::io_context& io, Client& client, const Keys& keys,
+Snapshotter::Snapshotter(boost::asio::io_context& io, EtcdClient& client, const Keys& keys,
                          const EtcdConfig& config, Follower& follower)
     : io_(io),
       client_(client),

@@ -40,7 +40,7 @@ namespace rollcall::runtime::etcd {
 /// Threads: the io_context's; the registry is on the worker's.
 class Snapshotter {
  public:
-  Snapshotter(boost::asio::io_context& io, Client& client, const Keys& keys,
+  Snapshotter(boost::asio::io_context& io, EtcdClient& client, const Keys& keys,
               const EtcdConfig& config, Follower& follower);
 
   void lead(std::uint64_t term) { term_ = term; }
@@ -78,7 +78,7 @@ class Snapshotter {
   [[nodiscard]] Txn while_leading(std::vector<Op> ops) const;
 
   boost::asio::io_context& io_;
-  Client& client_;
+  EtcdClient& client_;
   const Keys& keys_;
   const EtcdConfig& config_;
   Follower& follower_;

@@ -18,17 +18,20 @@ ByteVector copy_of(Bytes bytes) {
 
 }  // namespace
 
-Exchanges::Exchanges(boost::asio::io_context& io, const io::LocalEnd& from, ExchangeHost& host)
+ExchangeStreams::ExchangeStreams(boost::asio::io_context& io, const io::LocalEnd& from,
+                                 ExchangeHost& host)
     : io_(io),
       from_(from),
       host_(host),
       budget_{reply_bytes_max} {}
 
-void Exchanges::start(gossip::ExchangeId id, const Address& to, Bytes frame, Duration timeout) {
+void ExchangeStreams::start(gossip::ExchangeId id, const Address& to, Bytes frame,
+                            Duration timeout) {
   start(id, to, [frame = copy_of(frame)](Bytes) { return frame; }, timeout);
 }
 
-void Exchanges::start(gossip::ExchangeId id, const Address& to, MakeFrame make, Duration timeout) {
+void ExchangeStreams::start(gossip::ExchangeId id, const Address& to, MakeFrame make,
+                            Duration timeout) {
   if (streams_.size() >= exchanges_max || streams_.contains(id)) {
     fail_later(id, gossip::ExchangeError::unreachable);
     return;
@@ -44,13 +47,13 @@ void Exchanges::start(gossip::ExchangeId id, const Address& to, MakeFrame make, 
   });
 }
 
-void Exchanges::proceed(gossip::ExchangeId id, Bytes frame, Duration timeout) {
+void ExchangeStreams::proceed(gossip::ExchangeId id, Bytes frame, Duration timeout) {
   if (!streams_.contains(id)) return fail_later(id, gossip::ExchangeError::reset);
   streams_.at(id)->expire_after(timeout, [this, id] { fail(id, gossip::ExchangeError::timeout); });
   ask(id, copy_of(frame));
 }
 
-void Exchanges::ask(gossip::ExchangeId id, ByteVector frame) {
+void ExchangeStreams::ask(gossip::ExchangeId id, ByteVector frame) {
   streams_.at(id)->write(std::move(frame), [this, id](auto failure) {
     // A peer that refuses at once may have said why before it closed.
     const bool may_have_answered = failure == StreamFailure::reset;
@@ -59,36 +62,36 @@ void Exchanges::ask(gossip::ExchangeId id, ByteVector frame) {
   });
 }
 
-void Exchanges::await_reply(gossip::ExchangeId id) {
+void ExchangeStreams::await_reply(gossip::ExchangeId id) {
   streams_.at(id)->read([this, id](std::expected<Bytes, StreamFailure> frame) {
     if (!frame) return fail(id, exchange_error(frame.error()));
     on_reply(id, *frame);
   });
 }
 
-void Exchanges::on_reply(gossip::ExchangeId id, Bytes frame) {
+void ExchangeStreams::on_reply(gossip::ExchangeId id, Bytes frame) {
   // Kept alive: the core may end the exchange while it reads the frame.
   const std::shared_ptr<FrameStream> stream = streams_.at(id);
   stream->expire_after(idle_time_max, [this, id] { end(id); });
   host_.on_exchange_reply(id, frame);
 }
 
-void Exchanges::fail(gossip::ExchangeId id, gossip::ExchangeError error) {
+void ExchangeStreams::fail(gossip::ExchangeId id, gossip::ExchangeError error) {
   end(id);
   host_.on_exchange_failed(id, error);
 }
 
-void Exchanges::fail_later(gossip::ExchangeId id, gossip::ExchangeError error) {
+void ExchangeStreams::fail_later(gossip::ExchangeId id, gossip::ExchangeError error) {
   boost::asio::post(io_, [this, alive = alive_, id, error] {
     if (*alive) host_.on_exchange_failed(id, error);
   });
 }
 
-void Exchanges::end(gossip::ExchangeId id) {
+void ExchangeStreams::end(gossip::ExchangeId id) {
   if (const auto ended = streams_.extract(id)) ended.mapped()->close();
 }
 
-void Exchanges::close_all() {
+void ExchangeStreams::close_all() {
   *alive_ = false;
   for (const auto& [id, stream] : streams_) stream->close();
   streams_.clear();

@@ -23,16 +23,16 @@ namespace rollcall::runtime {
 /// Limits:  exchanges_max streams at a time; more are told unreachable. An answered exchange that
 ///          nobody continues or ends is closed after idle_time_max.
 /// Threads: none; the loop's thread only.
-class Exchanges {
+class ExchangeStreams {
  public:
   static constexpr std::size_t exchanges_max = 1024;
   static constexpr Duration idle_time_max = std::chrono::seconds(30);
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  Exchanges(boost::asio::io_context& io, const io::LocalEnd& from, ExchangeHost& host);
-  ~Exchanges() { close_all(); }
-  Exchanges(const Exchanges&) = delete;
-  Exchanges& operator=(const Exchanges&) = delete;
+  ExchangeStreams(boost::asio::io_context& io, const io::LocalEnd& from, ExchangeHost& host);
+  ~ExchangeStreams() { close_all(); }
+  ExchangeStreams(const ExchangeStreams&) = delete;
+  ExchangeStreams& operator=(const ExchangeStreams&) = delete;
 
   void start(gossip::ExchangeId id, const Address& to, Bytes frame, Duration timeout);
   /// Likewise, with a frame that depends on the greetings that the stream began with.

@@ -24,7 +24,7 @@ class ExchangesTest : public testing::Test {
 
   boost::asio::io_context io_;
   RecordingHost host_;
-  Exchanges exchanges_{io_, {loopback()}, host_};
+  ExchangeStreams exchanges_{io_, {loopback()}, host_};
   BoundSockets peer_ = bound();
   ByteVector request_ = frame_of(wire::StreamPing{.target = {3, 4}});
   ByteVector reply_ = frame_of(wire::StreamAck{.digest = 5});
@@ -178,7 +178,7 @@ TEST_F(ExchangesTest, TellsThatAnEndedExchangeCannotGoOn) {
 }
 
 TEST_F(ExchangesTest, ConnectsFromTheAddressItIsBoundTo) {
-  Exchanges exchanges(io_, {Address::v4(127, 0, 0, 9, 1234)}, host_);
+  ExchangeStreams exchanges(io_, {Address::v4(127, 0, 0, 9, 1234)}, host_);
   exchanges.start(gossip::ExchangeId{1}, peer_.address, request_, 10s);
   io_.restart();
   io_.run_for(1ms);

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdio>
+#include <format>
 #include <utility>
 
 #include "base/schema/errors.hpp"
@@ -17,9 +17,7 @@ namespace {
 constexpr std::size_t told_max = 5;
 
 std::string shown_number(double number) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%g", number);
-  return text.data();
+  return std::format("{:g}", number);
 }
 
 std::optional<Error> check_share(const std::string& field, double share) {

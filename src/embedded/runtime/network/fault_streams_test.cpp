@@ -51,7 +51,7 @@ class FaultStreamsTest : public testing::Test {
 TEST_F(FaultStreamsTest, ANewStreamAcrossACutIsMetWithSilence) {
   const Address nobody = deserted_address();  // would refuse at once
   for (const auto direction : {FaultDirection::in, FaultDirection::out}) {
-    Exchanges exchanges(io_, {loopback()}, host_);
+    ExchangeStreams exchanges(io_, {loopback()}, host_);
     host_.lines.clear();
     cut(nobody, direction);
 
@@ -62,7 +62,7 @@ TEST_F(FaultStreamsTest, ANewStreamAcrossACutIsMetWithSilence) {
 }
 
 TEST_F(FaultStreamsTest, AStreamBegunDuringACutGoesOnAfterIt) {
-  Exchanges exchanges(io_, {loopback()}, host_);
+  ExchangeStreams exchanges(io_, {loopback()}, host_);
   cut(peer_.address);
   exchanges.start(gossip::ExchangeId{1}, peer_.address, question_, 10s);
   let_pass();
@@ -79,7 +79,7 @@ TEST_F(FaultStreamsTest, AStreamBegunDuringACutGoesOnAfterIt) {
 }
 
 TEST_F(FaultStreamsTest, TheEndOfAnOpenStreamIsNotSeenAcrossACut) {
-  Watches watches(io_, {loopback()}, host_);
+  WatchStreams watches(io_, {loopback()}, host_);
   watches.open(gossip::WatchId{1}, peer_.address, question_, 10s);
   RawPeer peer = RawPeer::accept_from(peer_.tcp.get());
   peer.say(answer_);
@@ -95,7 +95,7 @@ TEST_F(FaultStreamsTest, TheEndOfAnOpenStreamIsNotSeenAcrossACut) {
 }
 
 TEST_F(FaultStreamsTest, ThePeerDoesNotSeeAStreamClosedAcrossACut) {
-  Watches watches(io_, {loopback()}, host_);
+  WatchStreams watches(io_, {loopback()}, host_);
   watches.open(gossip::WatchId{1}, peer_.address, question_, 10s);
   RawPeer peer = RawPeer::accept_from(peer_.tcp.get());
   peer.say(answer_);
@@ -216,7 +216,7 @@ TEST_F(FaultStreamsTest, AFrozenMemberDoesNothingAndIsNotConfusedAfterwards) {
   BoundSockets own = bound();
   InboundStreams inbound(io_, std::move(own.tcp), host_, {});
   inbound.start();
-  Exchanges exchanges(io_, {loopback()}, host_);
+  ExchangeStreams exchanges(io_, {loopback()}, host_);
   exchanges.start(gossip::ExchangeId{1}, peer_.address, question_, 350ms);
   RawPeer asked = RawPeer::accept_from(peer_.tcp.get());
   ASSERT_TRUE(run_until(io_, [&] { return asked.heard() == question_; }));

@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <charconv>
 #include <utility>
 #include <vector>
 
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 #include "embedded/runtime/network/client_question.hpp"
 
 namespace rollcall::runtime {
@@ -59,8 +59,7 @@ class HttpQuestion final : public ClientQuestion {
     if (line.empty()) is_interim_ = false;
     if (line.empty() || is_interim_) return std::nullopt;
     const std::size_t at = std::min(line.find_first_not_of(' ', line.find(' ')), line.size());
-    unsigned status = 0;
-    std::from_chars(line.data() + at, line.data() + line.size(), status);
+    const unsigned status = leading_number<unsigned>(line.substr(at)).value_or(0);
     if (!line.starts_with("HTTP/") || status < 100 || status > 999) {
       return Finding{.found = "no HTTP answer: it has no status line"};
     }

@@ -14,13 +14,13 @@ constexpr std::size_t greeting_bytes_max = std::size_t{1} << 20U;
 
 }  // namespace
 
-Watches::Watches(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host)
+WatchStreams::WatchStreams(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host)
     : io_(io),
       from_(from),
       host_(host),
       budget_{greeting_bytes_max} {}
 
-void Watches::open(gossip::WatchId id, const Address& to, Bytes frame, Duration timeout) {
+void WatchStreams::open(gossip::WatchId id, const Address& to, Bytes frame, Duration timeout) {
   if (streams_.size() >= watches_max || streams_.contains(id)) return fail_later(id);
   auto stream = std::make_shared<FrameStream>(io_, budget_);
   streams_.emplace(id, stream);
@@ -35,21 +35,21 @@ void Watches::open(gossip::WatchId id, const Address& to, Bytes frame, Duration 
       });
 }
 
-void Watches::greet(gossip::WatchId id, ByteVector frame) {
+void WatchStreams::greet(gossip::WatchId id, ByteVector frame) {
   streams_.at(id)->write(std::move(frame), [this, id](auto failure) {
     if (failure) return fail(id, close_reason(*failure));
     await_greeting(id);
   });
 }
 
-void Watches::await_greeting(gossip::WatchId id) {
+void WatchStreams::await_greeting(gossip::WatchId id) {
   streams_.at(id)->read([this, id](std::expected<Bytes, StreamFailure> frame) {
     if (!frame) return fail(id, close_reason(frame.error()));
     on_opened(id, *frame);
   });
 }
 
-void Watches::on_opened(gossip::WatchId id, Bytes frame) {
+void WatchStreams::on_opened(gossip::WatchId id, Bytes frame) {
   const std::shared_ptr<FrameStream> stream = streams_.at(id);
   stream->no_deadline();
   stream->detect_dead_host();
@@ -59,22 +59,22 @@ void Watches::on_opened(gossip::WatchId id, Bytes frame) {
       [this, id](auto failure) { fail(id, close_reason(failure.value_or(StreamFailure::other))); });
 }
 
-void Watches::fail(gossip::WatchId id, gossip::CloseReason reason) {
+void WatchStreams::fail(gossip::WatchId id, gossip::CloseReason reason) {
   close(id);
   host_.on_watch_closed(id, reason);
 }
 
-void Watches::fail_later(gossip::WatchId id) {
+void WatchStreams::fail_later(gossip::WatchId id) {
   boost::asio::post(io_, [this, alive = alive_, id] {
     if (*alive) host_.on_watch_closed(id, gossip::CloseReason::other);
   });
 }
 
-void Watches::close(gossip::WatchId id) {
+void WatchStreams::close(gossip::WatchId id) {
   if (const auto ended = streams_.extract(id)) ended.mapped()->close();
 }
 
-void Watches::close_all() {
+void WatchStreams::close_all() {
   *alive_ = false;
   for (const auto& [id, stream] : streams_) stream->close();
   streams_.clear();

@@ -21,15 +21,15 @@ namespace rollcall::runtime {
 /// Errors:  each watch ends in exactly one on_watch_closed(), unless it was ended by close().
 /// Limits:  watches_max streams at a time; further ones are reported as closed.
 /// Threads: none; the loop's thread only.
-class Watches {
+class WatchStreams {
  public:
   static constexpr std::size_t watches_max = 64;
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  Watches(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host);
-  ~Watches() { close_all(); }
-  Watches(const Watches&) = delete;
-  Watches& operator=(const Watches&) = delete;
+  WatchStreams(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host);
+  ~WatchStreams() { close_all(); }
+  WatchStreams(const WatchStreams&) = delete;
+  WatchStreams& operator=(const WatchStreams&) = delete;
 
   /// The timeout is for opening: connect, frame out, frame back.
   void open(gossip::WatchId id, const Address& to, Bytes frame, Duration timeout);

@@ -25,7 +25,7 @@ class WatchesTest : public testing::Test {
 
   boost::asio::io_context io_;
   RecordingHost host_;
-  Watches watches_{io_, {loopback()}, host_};
+  WatchStreams watches_{io_, {loopback()}, host_};
   BoundSockets peer_ = bound();
   ByteVector greeting_ = frame_of(wire::WatchAck{});
 };
@@ -102,13 +102,13 @@ TEST_F(WatchesTest, SaysNothingOfAWatchThatWasClosed) {
 }
 
 TEST_F(WatchesTest, RefusesMoreThanItsLimit) {
-  for (std::uint64_t i = 1; i <= Watches::watches_max + 1; ++i) {
+  for (std::uint64_t i = 1; i <= WatchStreams::watches_max + 1; ++i) {
     watches_.open(gossip::WatchId{i}, peer_.address, greeting_, 10s);
   }
 
   ASSERT_TRUE(
-      until_reported("watch " + std::to_string(Watches::watches_max + 1) + " closed: other"));
-  EXPECT_EQ(watches_.size(), Watches::watches_max);
+      until_reported("watch " + std::to_string(WatchStreams::watches_max + 1) + " closed: other"));
+  EXPECT_EQ(watches_.size(), WatchStreams::watches_max);
 }
 
 }  // namespace

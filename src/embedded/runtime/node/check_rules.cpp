@@ -3,10 +3,10 @@
 #include "embedded/runtime/node/check_rules.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 #include "base/schema/errors.hpp"
 #include "base/text.hpp"
 #include "embedded/runtime/agreement/groups_conversion.hpp"
@@ -30,11 +30,11 @@ std::string take_credentials(std::string& url) {
   if (end == std::string::npos || end < begin) return {};
   std::string plain;
   for (std::size_t i = begin; i < end; ++i) {
-    std::uint8_t byte = 0;
-    const bool is_escape = url[i] == '%' && i + 2 < end &&
-                           std::from_chars(&url[i + 1], &url[i + 3], byte, 16).ptr == &url[i + 3];
-    plain += is_escape ? static_cast<char>(byte) : url[i];
-    if (is_escape) i += 2;
+    const bool may_be_escape = url[i] == '%' && i + 2 < end;
+    const auto byte =
+        may_be_escape ? parse_number<std::uint8_t>(url.substr(i + 1, 2), 16) : std::nullopt;
+    plain += byte ? static_cast<char>(*byte) : url[i];
+    if (byte) i += 2;
   }
   url.erase(begin, end + 1 - begin);
   return plain.contains(':') ? plain : plain + ":";

@@ -19,18 +19,19 @@ constexpr std::size_t events_per_turn = 64;
 
 }  // namespace
 
-Dispatcher::Dispatcher(std::shared_ptr<EventLog> log) : state_(std::make_shared<State>()) {
+EventDispatcher::EventDispatcher(std::shared_ptr<EventLog> log)
+    : state_(std::make_shared<State>()) {
   state_->log = std::move(log);
   waker_ = state_->log->on_append([this] {
     if (has_subscribed_) wake();
   });
 }
 
-Dispatcher::~Dispatcher() {
+EventDispatcher::~EventDispatcher() {
   close();
 }
 
-Subscription Dispatcher::subscribe(std::function<void(const Event&)> callback) {
+Subscription EventDispatcher::subscribe(std::function<void(const Event&)> callback) {
   auto subscriber = std::make_shared<Subscriber>(std::move(callback), state_->log->newest());
   {
     const std::lock_guard lock(state_->mutex);
@@ -45,7 +46,7 @@ Subscription Dispatcher::subscribe(std::function<void(const Event&)> callback) {
 }
 
 /// Starts the thread if it does not run yet.
-void Dispatcher::wake() {
+void EventDispatcher::wake() {
   note_news(*state_);
   const std::lock_guard lock(thread_mutex_);
   if (thread_.is_running() || is_closing(*state_)) return;
@@ -63,14 +64,14 @@ void Dispatcher::wake() {
   }
 }
 
-void Dispatcher::note_news(State& state) {
+void EventDispatcher::note_news(State& state) {
   std::unique_lock lock(state.mutex);
   state.has_news = true;
   lock.unlock();  // or the thread wakes only to wait for the lock
   state.wake.notify_one();
 }
 
-void Dispatcher::run(State& state) {
+void EventDispatcher::run(State& state) {
   for (;;) {
     std::vector<std::shared_ptr<Subscriber>> turn;
     {
@@ -93,7 +94,7 @@ void Dispatcher::run(State& state) {
 }
 
 /// Returns whether there may be more.
-bool Dispatcher::deliver_some(State& state, Subscriber& subscriber) {
+bool EventDispatcher::deliver_some(State& state, Subscriber& subscriber) {
   const EventBatch batch = state.log->since(subscriber.seen, events_per_turn);
   if (batch.events.empty()) return false;
   const std::uint64_t first = batch.events.front()->index;
@@ -106,12 +107,12 @@ bool Dispatcher::deliver_some(State& state, Subscriber& subscriber) {
   return true;
 }
 
-bool Dispatcher::is_closing(State& state) {
+bool EventDispatcher::is_closing(State& state) {
   const std::lock_guard lock(state.mutex);
   return state.closing;
 }
 
-Event Dispatcher::lost_events(std::uint64_t first, std::uint64_t last) {
+Event EventDispatcher::lost_events(std::uint64_t first, std::uint64_t last) {
   Event event;
   event.index = last;
   event.type = EventType::protocol_warning;
@@ -121,7 +122,7 @@ Event Dispatcher::lost_events(std::uint64_t first, std::uint64_t last) {
   return event;
 }
 
-void Dispatcher::close() {
+void EventDispatcher::close() {
   {
     const std::lock_guard lock(state_->mutex);
     state_->closing = true;

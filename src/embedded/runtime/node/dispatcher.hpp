@@ -27,12 +27,12 @@ namespace rollcall::runtime {
 ///          are replaced by one protocol_warning event that says how many.
 /// Threads: subscribe() and close() from any thread, also from a callback. close() waits for the
 ///          callback under way, except when called from it.
-class Dispatcher {
+class EventDispatcher {
  public:
-  explicit Dispatcher(std::shared_ptr<EventLog> log);
-  ~Dispatcher();
-  Dispatcher(const Dispatcher&) = delete;
-  Dispatcher& operator=(const Dispatcher&) = delete;
+  explicit EventDispatcher(std::shared_ptr<EventLog> log);
+  ~EventDispatcher();
+  EventDispatcher(const EventDispatcher&) = delete;
+  EventDispatcher& operator=(const EventDispatcher&) = delete;
 
   [[nodiscard]] Subscription subscribe(std::function<void(const Event&)> callback);
   void close();

@@ -16,7 +16,7 @@ class DispatcherTest : public testing::Test {
   void append(std::size_t count) { log_->append(std::vector<NewEvent>(count)); }
 
   std::shared_ptr<EventLog> log_ = std::make_shared<EventLog>(8, WallTime());
-  std::optional<Dispatcher> dispatcher_{log_};
+  std::optional<EventDispatcher> dispatcher_{log_};
 };
 
 TEST_F(DispatcherTest, GivesEachSubscriberEveryLaterEventInOrder) {

@@ -15,18 +15,12 @@
 
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "base/written_text.hpp"
 #include "system/io/process/os_error.hpp"
 
 namespace rollcall::runtime {
 namespace {
-
-std::string trimmed(std::string line) {
-  line.erase(std::min(line.find('#'), line.size()));
-  line.erase(0, line.find_first_not_of(" \t\r"));
-  line.erase(line.find_last_not_of(" \t\r") + 1);
-  return line;
-}
 
 std::unexpected<HostsProblem> unreadable_hosts() {
   return std::unexpected(
@@ -90,7 +84,8 @@ std::expected<std::vector<HostPort>, HostsProblem> read_hosts_file(const std::st
     const std::string_view line = std::string_view(*text).substr(begin, end - begin);
     begin = end + 1;
     ++number;
-    const std::string host = trimmed(std::string(line.substr(0, hosts_line_max)));
+    const std::string host(
+        rollcall::trim(line.substr(0, std::min(line.find('#'), hosts_line_max))));
     if (host.empty() && line.size() <= hosts_line_max) continue;
     const auto address = read_host(line, host);
     if (!address) return std::unexpected(HostsProblem{number, address.error()});

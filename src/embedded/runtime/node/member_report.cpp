@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <optional>
 #include <ranges>
@@ -13,6 +12,7 @@
 
 #include <sys/resource.h>
 
+#include "base/numbers.hpp"
 #include "base/phrases.hpp"
 
 namespace rollcall::runtime {
@@ -31,12 +31,9 @@ constexpr std::array told_types = {EventType::member_join, EventType::member_ali
                                    EventType::member_leave};
 
 std::optional<std::chrono::seconds> seconds_in(std::string_view text) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value > seconds_max) {
-    return std::nullopt;
-  }
-  return std::chrono::seconds(value);
+  const auto value = parse_number<unsigned>(text);
+  if (!value || *value > seconds_max) return std::nullopt;
+  return std::chrono::seconds(*value);
 }
 
 std::int64_t unix_microseconds(WallClock::time_point time) {

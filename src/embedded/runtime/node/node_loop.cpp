@@ -129,7 +129,7 @@ void NodeLoop::disconnect() {
 void NodeLoop::stop(std::function<void()> done) {
   if (is_stopped_) return store_.close(std::move(done));
   disconnect();
-  member::Effects last;
+  member::MemberEffects last;
   member_.stop(io::current_instant(), last);
   for (member::Effect& effect : last.own) {
     if (auto* const value = std::get_if<member::Persist>(&effect)) perform(*value);

@@ -199,7 +199,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
 
   Loop::Impl& loop_;
   member::LocalMember member_;
-  member::Effects effects_;
+  member::MemberEffects effects_;
   /// How many of the node's effects, and of the member's, add_events() has seen.
   std::pair<std::size_t, std::size_t> effects_seen_;
   Duration reported_pauses_{};
@@ -209,8 +209,8 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   /// Null unless faults are allowed. Outlives the sockets, which ask it.
   std::unique_ptr<FaultLayer> faults_;
   DatagramPort datagrams_;
-  Exchanges exchanges_;
-  Watches watches_;
+  ExchangeStreams exchanges_;
+  WatchStreams watches_;
   InboundStreams inbound_;
   StreamCounts streams_;
   Instant next_allow_warning_{};

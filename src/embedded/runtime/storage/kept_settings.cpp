@@ -3,11 +3,11 @@
 #include "embedded/runtime/storage/kept_settings.hpp"
 
 #include <array>
-#include <charconv>
 #include <utility>
 #include <vector>
 
 #include "base/ids.hpp"
+#include "base/numbers.hpp"
 #include "base/schema/cluster.hpp"
 #include "base/schema/values.hpp"
 #include "base/text.hpp"
@@ -18,9 +18,9 @@ namespace {
 
 template <class Number>
 bool read_number(const std::string& text, Number& to) {
-  const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, to);
-  return read.ec == std::errc{} && read.ptr == end;
+  const auto number = parse_number<Number>(text);
+  if (number) to = *number;
+  return number.has_value();
 }
 
 /// All numbers as members tell them to one another. Those of keys that this version does not know

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <utility>
 
 #include <unistd.h>
 
 #include "base/check.hpp"
+#include "base/numbers.hpp"
 #include "base/schema/errors.hpp"
 #include "embedded/runtime/storage/migration.hpp"
 #include "embedded/runtime/storage/raft_store.hpp"
@@ -213,9 +213,7 @@ RaftStore::Done RaftStore::check_owner(const Owner& owner) {
   }
   const auto voter = fact("voter", std::to_string(static_cast<std::uint64_t>(owner.voter_if_new)));
   if (!voter) return std::unexpected(voter.error());
-  std::uint64_t number = 0;
-  std::from_chars(voter->data(), voter->data() + voter->size(), number);
-  voter_ = raft::VoterId{number};
+  voter_ = raft::VoterId{leading_number<std::uint64_t>(*voter).value_or(0)};
   if (voter_ == raft::VoterId::nobody) return damaged("no voter id");
   return {};
 }

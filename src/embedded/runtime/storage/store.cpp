@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <span>
 #include <string_view>
@@ -16,6 +15,7 @@
 #include <sys/file.h>
 
 #include "base/founding.hpp"
+#include "base/numbers.hpp"
 #include "base/schema/errors.hpp"
 #include "embedded/runtime/storage/kept_settings.hpp"
 #include "embedded/runtime/storage/migration.hpp"
@@ -84,9 +84,7 @@ Error checksum_error(const Database& database, const CheckedTable& table) {
 }
 
 std::uint64_t parse_boot(std::string_view text) {
-  std::uint64_t boot = 0;
-  std::from_chars(text.data(), text.data() + text.size(), boot);
-  return boot;
+  return leading_number<std::uint64_t>(text).value_or(0);
 }
 
 }  // namespace

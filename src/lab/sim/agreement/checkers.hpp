@@ -76,7 +76,7 @@ class Checkers final : public Observer {
   [[nodiscard]] CheckerSet& membership() { return *membership_; }
   /// The next moment of the world's history.
   Moment next_moment() { return ++moment_; }
-  [[nodiscard]] History& history() { return history_; }
+  [[nodiscard]] ClientHistory& history() { return history_; }
 
   // --- what clients tell ---
   void on_renewed(const std::string& group, const std::string& id, Instant invoked);
@@ -163,7 +163,7 @@ class Checkers final : public Observer {
   Tallies tallies_;
   bool has_several_logs_ = false;
   Moment moment_ = 0;
-  History history_;
+  ClientHistory history_;
   std::map<std::string, Violations, std::less<>> violations_;
 
   std::map<std::uint64_t, Entry> ledger_;

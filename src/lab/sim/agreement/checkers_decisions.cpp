@@ -27,7 +27,7 @@ void Checkers::on_evict(const registry::Evict& evict) {
   }
   for (auto& [group, ids] : gone) {
     const std::uint64_t number = reference_->find(group)->number() + 1;
-    const History::Id id = history_.invoke(group, EvictOperation{std::move(ids)}, 0);
+    const ClientHistory::Id id = history_.invoke(group, EvictOperation{std::move(ids)}, 0);
     history_.complete(id, {.number = number, .members = {}}, next_moment());
   }
 }

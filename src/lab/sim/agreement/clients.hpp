@@ -77,7 +77,7 @@ class Clients {
   void on_joined(std::size_t number, std::uint64_t operation, const WriteResult& result);
   void on_left(std::size_t number, std::uint64_t operation, const WriteResult& result);
   /// True if the client was told what became of it.
-  bool note(History::Id id, const WriteResult& result);
+  bool note(ClientHistory::Id id, const WriteResult& result);
   void fail_checks();
 
   WholeCluster& world_;

@@ -31,7 +31,7 @@ void Clients::join(std::size_t number) {
   }
   LogProcess* const agent = choose_agent(client);
   if (agent == nullptr) return end_operation(number, operation);
-  const History::Id id = checkers_.history().invoke(
+  const ClientHistory::Id id = checkers_.history().invoke(
       client.group, JoinOperation{.id = spec.id, .life = spec.life, .address = spec.address},
       checkers_.next_moment());
   agent->join({.group = client.group, .member = spec}, timeout,
@@ -61,7 +61,7 @@ void Clients::leave(std::size_t number) {
   const Life life = !are_calm_ && prng_.chance(0.5) ? client.spec.life : Life{};
   LogProcess* const agent = choose_agent(client);
   if (agent == nullptr) return end_operation(number, operation);
-  const History::Id id = checkers_.history().invoke(
+  const ClientHistory::Id id = checkers_.history().invoke(
       client.group, LeaveOperation{.id = client.spec.id, .life = life}, checkers_.next_moment());
   agent->leave({.group = client.group, .id = client.spec.id, .life = life}, timeout,
                [this, number, operation, id](const WriteResult& result) {
@@ -109,7 +109,7 @@ void Clients::read(std::size_t number) {
   const std::uint64_t operation = begin_operation(number);
   LogProcess* const agent = choose_agent(client);
   if (agent == nullptr) return end_operation(number, operation);
-  const History::Id id =
+  const ClientHistory::Id id =
       checkers_.history().invoke(client.group, ReadOperation{}, checkers_.next_moment());
   agent->read(timeout, [this, number, operation, id](const auto& result) {
     if (result) {
@@ -132,7 +132,7 @@ void Clients::renew(std::size_t number) {
   const Instant invoked = world_.now();
   LogProcess* const agent = choose_agent(client);
   if (agent == nullptr) return end_operation(number, operation);
-  const History::Id id = checkers_.history().invoke(
+  const ClientHistory::Id id = checkers_.history().invoke(
       client.group, HeartbeatOperation{client.spec.id}, checkers_.next_moment());
   agent->heartbeat(
       {client.group, client.spec.id}, timeout,
@@ -155,7 +155,7 @@ void Clients::renew(std::size_t number) {
       });
 }
 
-bool Clients::note(History::Id id, const WriteResult& result) {
+bool Clients::note(ClientHistory::Id id, const WriteResult& result) {
   if (!result) {
     // All others promise that nothing was done, and never will be.
     if (result.error() != RequestFailure::timeout) checkers_.history().drop(id);

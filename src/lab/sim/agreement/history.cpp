@@ -58,25 +58,25 @@ std::string to_text(const Operation& operation) {
   return std::visit(Describe{operation.outcome}, operation.what);
 }
 
-History::Id History::invoke(std::string group, GroupOperation what, Moment now) {
+ClientHistory::Id ClientHistory::invoke(std::string group, GroupOperation what, Moment now) {
   ROLLCALL_CHECK(records_.empty() || now >= records_.back().operation.invoked ||
                  std::holds_alternative<EvictOperation>(what));
   records_.push_back({{.group = std::move(group), .what = std::move(what), .invoked = now}});
   return records_.size() - 1;
 }
 
-void History::complete(Id id, Outcome outcome, Moment now) {
+void ClientHistory::complete(Id id, Outcome outcome, Moment now) {
   Operation& operation = records_.at(id).operation;
   ROLLCALL_CHECK(!operation.outcome && now >= operation.invoked);
   operation.outcome = std::move(outcome);
   operation.returned = now;
 }
 
-void History::drop(Id id) {
+void ClientHistory::drop(Id id) {
   records_.at(id).is_dropped = true;
 }
 
-std::vector<Operation> History::operations() const {
+std::vector<Operation> ClientHistory::operations() const {
   std::multimap<std::pair<std::string, Moment>, const Operation*> order;
   for (const Record& record : records_) {
     const Operation& one = record.operation;

@@ -75,7 +75,7 @@ struct Operation {
 std::string to_text(const Operation& operation);
 
 /// Order: moments grow from call to call.
-class History {
+class ClientHistory {
  public:
   using Id = std::size_t;
 

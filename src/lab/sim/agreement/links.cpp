@@ -9,7 +9,7 @@
 
 namespace rollcall::sim::agreement {
 
-void Links::send(HostId from, HostId to, ByteVector frame) {
+void SimulatedLinks::send(HostId from, HostId to, ByteVector frame) {
   Stream& stream = streams_[{from, to}];
   fabric_.cost().add_frame(frame.size());
   Duration delay = fabric_.network().draw_delay(from, to);
@@ -19,13 +19,13 @@ void Links::send(HostId from, HostId to, ByteVector frame) {
   if (breaks_ > 0 && prng_.chance(breaks_)) break_stream({from, to});
 }
 
-void Links::carry_later(Pair pair, Duration delay) {
+void SimulatedLinks::carry_later(Pair pair, Duration delay) {
   fabric_.after(delay, [this, pair, breaks = streams_[pair].breaks] {
     if (streams_[pair].breaks == breaks) carry(pair);
   });
 }
 
-void Links::carry(Pair pair) {
+void SimulatedLinks::carry(Pair pair) {
   const auto [from, to] = pair;
   Stream& stream = streams_[pair];
   if (!fabric_.path_is_up(from, to) || (!stream.is_open && !fabric_.path_is_up(to, from))) {
@@ -54,14 +54,14 @@ void Links::carry(Pair pair) {
   ends_.deliver(from, to, frame);
 }
 
-void Links::silence_all() {
+void SimulatedLinks::silence_all() {
   for (auto& [pair, stream] : streams_) {
     if (stream.is_open) stream.is_dead = streams_[{pair.second, pair.first}].is_dead = true;
   }
 }
 
 /// Something was written to a dead stream just now.
-void Links::replace_when_stalled(Pair pair) {
+void SimulatedLinks::replace_when_stalled(Pair pair) {
   constexpr int opening_round_trips = 3;
   const Duration rtt = 2 * fabric_.network().draw_delay(pair.first, pair.second);
   member::StallDetector detector;
@@ -75,7 +75,7 @@ void Links::replace_when_stalled(Pair pair) {
 }
 
 /// Both ends then probe their other streams.
-void Links::replace(Pair pair) {
+void SimulatedLinks::replace(Pair pair) {
   if (!std::exchange(streams_[pair].is_dead, false)) return;
   streams_[{pair.second, pair.first}].is_dead = false;
   for (const auto& [other, stream] : streams_) {
@@ -84,14 +84,14 @@ void Links::replace(Pair pair) {
   }
 }
 
-void Links::break_stream(Pair pair) {
+void SimulatedLinks::break_stream(Pair pair) {
   Stream& stream = streams_[pair];
   stream = {.breaks = stream.breaks + 1, .is_open = false, .frames = {}};
   fabric_.after(fabric_.network().draw_delay(pair.second, pair.first),
                 [this, pair] { ends_.on_broken(pair.first, pair.second); });
 }
 
-void Links::on_end(HostId host) {
+void SimulatedLinks::on_end(HostId host) {
   for (auto& [pair, stream] : streams_) {
     if (pair.second == host && stream.is_open) break_stream(pair);
     if (pair.first == host) stream = {.breaks = stream.breaks + 1, .is_open = false, .frames = {}};

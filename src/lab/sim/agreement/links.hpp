@@ -19,7 +19,7 @@ namespace rollcall::sim::agreement {
 /// its path. What is in transit is lost then, and the next frame opens another stream.
 ///
 /// Order: of one stream no frame overtakes another.
-class Links {
+class SimulatedLinks {
  public:
   static constexpr Duration stall_max = std::chrono::seconds(1);
 
@@ -30,7 +30,7 @@ class Links {
     std::function<void(HostId from, HostId to)> on_broken;
   };
 
-  Links(Fabric& fabric, std::uint64_t seed, Ends ends)
+  SimulatedLinks(Fabric& fabric, std::uint64_t seed, Ends ends)
       : fabric_(fabric),
         prng_(seed),
         ends_(std::move(ends)) {}

@@ -223,7 +223,7 @@ class WholeCluster final : private Machines {
   Observers observers_;
   Prng prng_;
   World world_;
-  Links links_;
+  SimulatedLinks links_;
   Verdicts verdicts_;
   LifeId cluster_{0xC0FFEE, 1};
   seal::SharedKeys first_keys_;

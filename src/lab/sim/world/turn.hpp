@@ -15,7 +15,7 @@ struct Turn {
   gossip::Node* light = nullptr;
   member::LocalMember* whole = nullptr;
   Instant now{};
-  member::Effects& effects;
+  member::MemberEffects& effects;
 
   /// Calls input(node or member, now, effects).
   template <class Input>

@@ -327,7 +327,7 @@ class World {
   std::unordered_map<std::uint64_t, gossip::CommandDone> outcomes_;
   std::uint64_t command_count_ = 0;
   Instant healed_at_{};
-  member::Effects effects_;
+  member::MemberEffects effects_;
   std::vector<std::function<void(const Observation&)>> sinks_;
   std::vector<DatagramSink> datagram_sinks_;
 };

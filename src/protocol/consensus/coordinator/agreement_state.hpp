@@ -114,7 +114,7 @@ class Agreement::State {
 
   Requests requests_;
   Reads reads_;
-  Heartbeats heartbeats_;
+  LeaseHeartbeats heartbeats_;
   Evictions evictions_;
   ClusterPicture picture_;
   FailureReports reports_;

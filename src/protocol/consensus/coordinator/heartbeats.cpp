@@ -45,8 +45,8 @@ registry::Heartbeat confirmed(registry::Heartbeat noted, const registry::MemberN
 
 }  // namespace
 
-void Heartbeats::heartbeat(RequestToken token, registry::MemberName member, Instant until,
-                           registry::LeaseKeeper& keeper, const Moment& moment) {
+void LeaseHeartbeats::heartbeat(RequestToken token, registry::MemberName member, Instant until,
+                                registry::LeaseKeeper& keeper, const Moment& moment) {
   if (open_.size() >= count_max_) {
     moment.effects.emplace_back(
         HeartbeatAnswered{.token = token, .result = std::unexpected(RequestFailure::overloaded)});
@@ -72,8 +72,8 @@ void Heartbeats::heartbeat(RequestToken token, registry::MemberName member, Inst
   try_one(number, open, keeper, moment);
 }
 
-void Heartbeats::try_one(Number number, Open& open, registry::LeaseKeeper& keeper,
-                         const Moment& moment) {
+void LeaseHeartbeats::try_one(Number number, Open& open, registry::LeaseKeeper& keeper,
+                              const Moment& moment) {
   retries_.remove(number);
   if (moment.is_leading) {
     const auto outcome = note_heartbeat(open.holder, keeper, moment);
@@ -93,8 +93,9 @@ void Heartbeats::try_one(Number number, Open& open, registry::LeaseKeeper& keepe
       SendToMember{.to = moment.leadership.leader, .frame = std::move(renew)});
 }
 
-void Heartbeats::finish(Number number, std::expected<registry::Heartbeat, RequestFailure> result,
-                        const Moment& moment) {
+void LeaseHeartbeats::finish(Number number,
+                             std::expected<registry::Heartbeat, RequestFailure> result,
+                             const Moment& moment) {
   const auto at = open_.find(number);
   if (at == open_.end()) return;
   moment.effects.emplace_back(HeartbeatAnswered{.token = at->second.token, .result = result});
@@ -103,15 +104,15 @@ void Heartbeats::finish(Number number, std::expected<registry::Heartbeat, Reques
   open_.erase(at);
 }
 
-void Heartbeats::retry_later(Number number, const Moment& moment) {
+void LeaseHeartbeats::retry_later(Number number, const Moment& moment) {
   const auto at = open_.find(number);
   if (at == open_.end()) return;
   at->second.retry = next_retry(at->second.retry);
   retries_.set(number, moment.now + at->second.retry);
 }
 
-void Heartbeats::on_renew(const std::string& from, const Renew& renew,
-                          registry::LeaseKeeper& keeper, const Moment& moment) {
+void LeaseHeartbeats::on_renew(const std::string& from, const Renew& renew,
+                               registry::LeaseKeeper& keeper, const Moment& moment) {
   if (!moment.is_leading) {
     moment.effects.emplace_back(SendToMember{
         .to = from,
@@ -132,7 +133,7 @@ void Heartbeats::on_renew(const std::string& from, const Renew& renew,
          moment);
 }
 
-void Heartbeats::gather(Noted noted, const Moment& moment) {
+void LeaseHeartbeats::gather(Noted noted, const Moment& moment) {
   if (gathering_.empty()) gathered_at_ = never;
   if (gathered_at_ > moment.now) {
     const registry::Member* const member = moment.registry.find_member(noted.holder);
@@ -144,7 +145,7 @@ void Heartbeats::gather(Noted noted, const Moment& moment) {
   confirm(moment);
 }
 
-void Heartbeats::on_reply(const RenewReply& reply, const Moment& moment) {
+void LeaseHeartbeats::on_reply(const RenewReply& reply, const Moment& moment) {
   if (reply.outcome == registry::Heartbeat::not_leading) {
     retry_later(reply.token, moment);
   } else {
@@ -152,13 +153,13 @@ void Heartbeats::on_reply(const RenewReply& reply, const Moment& moment) {
   }
 }
 
-Instant Heartbeats::confirm_at() const {
+Instant LeaseHeartbeats::confirm_at() const {
   if (gathering_.empty() || rounds_.size() >= Timing::reads_overlapping_max) return never;
   const Instant due = std::max(gathered_at_, confirm_from_);
   return rounds_.empty() ? due : std::max(due, rounds_.back().asked + Timing::read_overlap_after);
 }
 
-void Heartbeats::confirm(const Moment& moment) {
+void LeaseHeartbeats::confirm(const Moment& moment) {
   if (moment.now < confirm_at()) return;
   // A lone client that renews one lease after another is not held up.
   constexpr std::size_t many_members = 5000;
@@ -170,7 +171,8 @@ void Heartbeats::confirm(const Moment& moment) {
   moment.effects.emplace_back(ReadFromLog{read});
 }
 
-std::vector<Heartbeats::Noted> Heartbeats::take_rounds(std::vector<Round>::iterator last) {
+std::vector<LeaseHeartbeats::Noted> LeaseHeartbeats::take_rounds(
+    std::vector<Round>::iterator last) {
   std::vector<Noted> noted = std::move(rounds_.front().noted);
   for (auto next = rounds_.begin(); next != last;) {
     std::ranges::move((++next)->noted, std::back_inserter(noted));
@@ -179,7 +181,7 @@ std::vector<Heartbeats::Noted> Heartbeats::take_rounds(std::vector<Round>::itera
   return noted;
 }
 
-void Heartbeats::on_ready(ReadToken token, const Moment& moment) {
+void LeaseHeartbeats::on_ready(ReadToken token, const Moment& moment) {
   const auto round = std::ranges::find(rounds_, token, &Round::read);
   if (round == rounds_.end()) return;
   read_retry_ = {};
@@ -187,7 +189,7 @@ void Heartbeats::on_ready(ReadToken token, const Moment& moment) {
   confirm(moment);
 }
 
-void Heartbeats::answer(Noted noted, const Moment& moment) {
+void LeaseHeartbeats::answer(Noted noted, const Moment& moment) {
   pace_.on_answered(noted.member, moment.now);
   const RenewReply reply{.token = noted.token,
                          .outcome = confirmed(noted.outcome, noted.holder, moment.registry)};
@@ -195,7 +197,7 @@ void Heartbeats::answer(Noted noted, const Moment& moment) {
   moment.effects.emplace_back(SendToMember{.to = std::move(noted.member), .frame = reply});
 }
 
-void Heartbeats::on_failed(ReadToken token, LogRefusal why, const Moment& moment) {
+void LeaseHeartbeats::on_failed(ReadToken token, LogRefusal why, const Moment& moment) {
   const auto round = std::ranges::find(rounds_, token, &Round::read);
   if (round == rounds_.end()) return;
   if (why != LogRefusal::overloaded) return forget_noted(moment);
@@ -205,7 +207,7 @@ void Heartbeats::on_failed(ReadToken token, LogRefusal why, const Moment& moment
   gathered_at_ = confirm_from_ = moment.now + read_retry_;
 }
 
-void Heartbeats::forget_noted(const Moment& moment) {
+void LeaseHeartbeats::forget_noted(const Moment& moment) {
   std::vector<Noted> lost;
   if (!rounds_.empty()) lost = take_rounds(std::prev(rounds_.end()));
   std::ranges::move(std::exchange(gathering_, {}), std::back_inserter(lost));
@@ -219,7 +221,7 @@ void Heartbeats::forget_noted(const Moment& moment) {
   }
 }
 
-void Heartbeats::on_leadership(registry::LeaseKeeper& keeper, const Moment& moment) {
+void LeaseHeartbeats::on_leadership(registry::LeaseKeeper& keeper, const Moment& moment) {
   forget_noted(moment);
   for (auto& [number, open] : open_) {
     open.retry = {};
@@ -227,7 +229,7 @@ void Heartbeats::on_leadership(registry::LeaseKeeper& keeper, const Moment& mome
   }
 }
 
-void Heartbeats::on_deadline(registry::LeaseKeeper& keeper, const Moment& moment) {
+void LeaseHeartbeats::on_deadline(registry::LeaseKeeper& keeper, const Moment& moment) {
   while (const auto number = ends_.take_due(moment.now)) {
     const bool was_sent = open_.at(*number).was_sent;
     const auto why = was_sent ? RequestFailure::timeout : RequestFailure::no_leader;
@@ -239,7 +241,7 @@ void Heartbeats::on_deadline(registry::LeaseKeeper& keeper, const Moment& moment
   confirm(moment);
 }
 
-void Heartbeats::check_invariants() const {
+void LeaseHeartbeats::check_invariants() const {
   ROLLCALL_CHECK(open_.size() <= count_max_);
   ROLLCALL_CHECK(rounds_.size() <= Timing::reads_overlapping_max);
   // Whoever waits for a confirmation waits for a read, or for the time of the next.

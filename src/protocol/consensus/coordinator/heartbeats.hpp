@@ -32,9 +32,9 @@ namespace rollcall::consensus {
 /// Limits:  heartbeats_open_max of this member's own, and four times as many in all on the leader.
 ///          Further ones from other members are dropped, and those members ask again.
 /// Threads: none; the caller serialises calls.
-class Heartbeats {
+class LeaseHeartbeats {
  public:
-  explicit Heartbeats(const AgreementConfig& config)
+  explicit LeaseHeartbeats(const AgreementConfig& config)
       : self_(config.self),
         count_max_(config.heartbeats_open_max),
         silence_(config.propose_again),

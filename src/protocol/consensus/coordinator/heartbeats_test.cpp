@@ -114,7 +114,7 @@ class HeartbeatsTest : public testing::Test {
   registry::LeaseKeeper keeper_;
   Leadership leadership_{.is_leading = true, .term = 1, .leader = "a"};
   AgreementEffects effects_;
-  Heartbeats heartbeats_{config_of_a()};
+  LeaseHeartbeats heartbeats_{config_of_a()};
 };
 
 TEST_F(HeartbeatsTest, TwoProcessesOfAMemberAskWithDifferentTokens) {
@@ -128,7 +128,7 @@ TEST_F(HeartbeatsTest, TwoProcessesOfAMemberAskWithDifferentTokens) {
   for (int process = 0; process < 2; ++process) {
     AgreementConfig config = config_of_a();
     config.session = prng.life_id();
-    Heartbeats(config).heartbeat(RequestToken{1}, {"jobs", "x"}, now_ + 1s, keeper_, moment);
+    LeaseHeartbeats(config).heartbeat(RequestToken{1}, {"jobs", "x"}, now_ + 1s, keeper_, moment);
     Reads(config).read(RequestToken{2}, now_ + 1s, moment);
     Proposals(ProposalOwner::requests, config).add({}, moment);
   }

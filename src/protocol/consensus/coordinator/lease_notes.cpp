@@ -14,7 +14,7 @@ constexpr std::uint16_t lease_note_head = 0x8001;
 
 ByteVector encode_note(const registry::LeaseNote& note) {
   ByteVector bytes;
-  raft::Writer out(bytes);
+  raft::FrameWriter out(bytes);
   out.word(lease_note_head);
   for (const auto& [granted, left] : note) {
     out.word(granted);
@@ -24,7 +24,7 @@ ByteVector encode_note(const registry::LeaseNote& note) {
 }
 
 std::optional<registry::LeaseNote> decode_note(Bytes bytes) {
-  raft::Reader in(bytes);
+  raft::FrameReader in(bytes);
   if (in.word<std::uint16_t>() != lease_note_head) return std::nullopt;
   registry::LeaseNote note;
   while (in.is_good() && in.left() > 0) {

@@ -25,14 +25,14 @@ enum class Kind : std::uint8_t {
 
 constexpr std::size_t entry_head_bytes = 8 + 1 + 4;
 
-void write(Writer& out, const VoteRequest& message) {
+void write(FrameWriter& out, const VoteRequest& message) {
   out.choice(Kind::vote_request);
   out.term(message.term);
   out.choice(message.kind);
   out.choice(message.cause);
   out.position(message.last);
 }
-Message read_vote_request(Reader& in) {
+Message read_vote_request(FrameReader& in) {
   VoteRequest message;
   message.term = in.term();
   message.kind = in.choice(VoteKind::pre_vote, VoteKind::vote);
@@ -41,13 +41,13 @@ Message read_vote_request(Reader& in) {
   return message;
 }
 
-void write(Writer& out, const VoteReply& message) {
+void write(FrameWriter& out, const VoteReply& message) {
   out.choice(Kind::vote_reply);
   out.term(message.term);
   out.choice(message.kind);
   out.choice(message.vote);
 }
-Message read_vote_reply(Reader& in) {
+Message read_vote_reply(FrameReader& in) {
   VoteReply message;
   message.term = in.term();
   message.kind = in.choice(VoteKind::pre_vote, VoteKind::vote);
@@ -55,7 +55,7 @@ Message read_vote_reply(Reader& in) {
   return message;
 }
 
-void write(Writer& out, const Append& message) {
+void write(FrameWriter& out, const Append& message) {
   ROLLCALL_CHECK(message.entries.size() <= Config::entries_max);
   out.reserve_for(message.entries);
   out.choice(Kind::append);
@@ -73,7 +73,7 @@ void write(Writer& out, const Append& message) {
     expected = next(expected);
   }
 }
-Message read_append(Reader& in) {
+Message read_append(FrameReader& in) {
   Append message;
   message.term = in.term();
   message.previous = in.position();
@@ -95,7 +95,7 @@ Message read_append(Reader& in) {
   return message;
 }
 
-void write(Writer& out, const AppendReply& message) {
+void write(FrameWriter& out, const AppendReply& message) {
   out.choice(Kind::append_reply);
   out.term(message.term);
   out.choice(message.result);
@@ -104,7 +104,7 @@ void write(Writer& out, const AppendReply& message) {
   out.index(message.refused);
   out.word(message.round);
 }
-Message read_append_reply(Reader& in) {
+Message read_append_reply(FrameReader& in) {
   AppendReply message;
   message.term = in.term();
   message.result = in.choice(AppendResult::accepted, AppendResult::mismatch);
@@ -115,7 +115,7 @@ Message read_append_reply(Reader& in) {
   return message;
 }
 
-void write(Writer& out, const InstallChunk& message) {
+void write(FrameWriter& out, const InstallChunk& message) {
   out.choice(Kind::install_chunk);
   out.term(message.term);
   out.position(message.snapshot.last);
@@ -127,7 +127,7 @@ void write(Writer& out, const InstallChunk& message) {
   out.word(message.round);
   out.payload(message.data);
 }
-Message read_install_chunk(Reader& in) {
+Message read_install_chunk(FrameReader& in) {
   InstallChunk message;
   message.term = in.term();
   message.snapshot.last = in.position();
@@ -142,7 +142,7 @@ Message read_install_chunk(Reader& in) {
   return message;
 }
 
-void write(Writer& out, const InstallReply& message) {
+void write(FrameWriter& out, const InstallReply& message) {
   out.choice(Kind::install_reply);
   out.term(message.term);
   out.choice(message.result);
@@ -150,7 +150,7 @@ void write(Writer& out, const InstallReply& message) {
   out.word(message.next_offset);
   out.word(message.round);
 }
-Message read_install_reply(Reader& in) {
+Message read_install_reply(FrameReader& in) {
   InstallReply message;
   message.term = in.term();
   message.result = in.choice(InstallResult::more, InstallResult::installed);
@@ -160,16 +160,16 @@ Message read_install_reply(Reader& in) {
   return message;
 }
 
-void write(Writer& out, const TimeoutNow& message) {
+void write(FrameWriter& out, const TimeoutNow& message) {
   out.choice(Kind::timeout_now);
   out.term(message.term);
 }
-void write(Writer& out, const NotMember& message) {
+void write(FrameWriter& out, const NotMember& message) {
   out.choice(Kind::not_member);
   out.term(message.term);
 }
 
-std::optional<Message> read(Kind kind, Reader& in) {
+std::optional<Message> read(Kind kind, FrameReader& in) {
   switch (kind) {
     case Kind::vote_request:
       return read_vote_request(in);
@@ -194,14 +194,14 @@ std::optional<Message> read(Kind kind, Reader& in) {
 }  // namespace
 
 void encode(const Message& message, ByteVector& out) {
-  Writer writer(out);
+  FrameWriter writer(out);
   std::visit([&](const auto& concrete) { write(writer, concrete); }, message);
 }
 
 std::expected<Message, DecodeError> decode_message(Bytes bytes) {
   if (bytes.size() > message_bytes_max) return std::unexpected(DecodeError::too_long);
   if (bytes.empty()) return std::unexpected(DecodeError::too_short);
-  Reader reader(bytes);
+  FrameReader reader(bytes);
   auto message = read(static_cast<Kind>(reader.word<std::uint8_t>()), reader);
   if (!message) return std::unexpected(DecodeError::unknown_kind);
   if (!reader.is_good()) return std::unexpected(reader.error());

@@ -131,7 +131,7 @@ using Effect =
                  RoleChanged, MembershipChanged, ReadReady, ReadFailed, TransferFailed, Removed>;
 
 /// The ordered list of effects of one input.
-class Effects {
+class RaftEffects {
  public:
   void add(Effect effect) { list_.push_back(std::move(effect)); }
   [[nodiscard]] const std::vector<Effect>& list() const { return list_; }

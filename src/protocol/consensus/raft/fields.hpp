@@ -20,7 +20,7 @@ namespace rollcall::consensus::raft {
 /// signed numbers can keep it.
 inline constexpr std::uint64_t number_max = std::uint64_t{1} << 62U;
 
-class Writer : public ByteWriter<std::endian::little> {
+class FrameWriter : public ByteWriter<std::endian::little> {
  public:
   using ByteWriter::ByteWriter;
 
@@ -46,7 +46,7 @@ class Writer : public ByteWriter<std::endian::little> {
   }
 };
 
-class Reader : public ByteReader<std::endian::little> {
+class FrameReader : public ByteReader<std::endian::little> {
  public:
   using ByteReader::ByteReader;
 

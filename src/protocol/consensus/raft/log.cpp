@@ -9,28 +9,28 @@
 
 namespace rollcall::consensus::raft {
 
-Position Log::last() const {
+Position RaftLog::last() const {
   if (entries_.empty()) return base_;
   return {entries_.back().term, entries_.back().index};
 }
 
-const Entry& Log::at(Index index) const {
+const Entry& RaftLog::at(Index index) const {
   ROLLCALL_CHECK(has(index));
   return entries_[static_cast<std::size_t>(distance(base_.index, index)) - 1];
 }
 
-std::optional<Term> Log::term_at(Index index) const {
+std::optional<Term> RaftLog::term_at(Index index) const {
   if (index == base_.index) return base_.term;
   if (!has(index)) return std::nullopt;
   return at(index).term;
 }
 
-bool Log::contains(Position position) const {
+bool RaftLog::contains(Position position) const {
   if (position == Position{}) return true;
   return term_at(position.index) == position.term;
 }
 
-void Log::append(Entry entry) {
+void RaftLog::append(Entry entry) {
   const Position end = last();
   ROLLCALL_CHECK(entry.index == next(end.index));
   ROLLCALL_CHECK(entry.term >= end.term);
@@ -38,7 +38,7 @@ void Log::append(Entry entry) {
   entries_.push_back(std::move(entry));
 }
 
-void Log::truncate(Index from) {
+void RaftLog::truncate(Index from) {
   ROLLCALL_CHECK(from > base_.index);
   while (!entries_.empty() && entries_.back().index >= from) {
     bytes_ -= size_of(entries_.back());
@@ -46,7 +46,7 @@ void Log::truncate(Index from) {
   }
 }
 
-void Log::compact(Index to) {
+void RaftLog::compact(Index to) {
   if (to <= base_.index) return;
   ROLLCALL_CHECK(has(to));
   base_ = {at(to).term, to};
@@ -56,8 +56,8 @@ void Log::compact(Index to) {
   }
 }
 
-std::vector<Entry> Log::copy(Index from, Index last, std::size_t entries_max,
-                             std::size_t bytes_max) const {
+std::vector<Entry> RaftLog::copy(Index from, Index last, std::size_t entries_max,
+                                 std::size_t bytes_max) const {
   std::vector<Entry> copied;
   std::size_t bytes = 0;
   const Index end = std::min(last, this->last().index);
@@ -71,7 +71,7 @@ std::vector<Entry> Log::copy(Index from, Index last, std::size_t entries_max,
   return copied;
 }
 
-Index Log::last_with_term_at_most(Index start, Term term) const {
+Index RaftLog::last_with_term_at_most(Index start, Term term) const {
   Index index = std::min(start, last().index);
   while (index > base_.index && at(index).term > term) index = previous(index);
   return std::max(index, base_.index);

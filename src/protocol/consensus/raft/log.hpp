@@ -15,11 +15,11 @@ namespace rollcall::consensus::raft {
 ///
 /// Order:  indexes have no gap; terms never fall (checked).
 /// Limits: none of its own; the replica keeps those of Config.
-class Log {
+class RaftLog {
  public:
-  Log() = default;
+  RaftLog() = default;
   /// An empty log that goes on after `base`.
-  explicit Log(Position base) : base_(base) {}
+  explicit RaftLog(Position base) : base_(base) {}
 
   [[nodiscard]] Position base() const { return base_; }
   [[nodiscard]] Index first() const { return next(base_.index); }

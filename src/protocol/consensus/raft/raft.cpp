@@ -53,14 +53,14 @@ Raft::~Raft() = default;
 Raft::Raft(Raft&&) noexcept = default;
 Raft& Raft::operator=(Raft&&) noexcept = default;
 
-void Raft::bootstrap(const Membership& membership, Instant now, Effects& effects) {
+void Raft::bootstrap(const Membership& membership, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->bootstrap(membership);
   state_->settle();
 }
 
 void Raft::bootstrap_with(const Membership& membership, SharedBytes command, Instant now,
-                          Effects& effects) {
+                          RaftEffects& effects) {
   state_->begin(now, effects);
   state_->bootstrap(membership);
   state_->log.append({.index = next(state_->log.last().index),
@@ -70,19 +70,19 @@ void Raft::bootstrap_with(const Membership& membership, SharedBytes command, Ins
   state_->settle();
 }
 
-void Raft::on_message(VoterId from, Message message, Instant now, Effects& effects) {
+void Raft::on_message(VoterId from, Message message, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_message(from, message);
   state_->settle();
 }
 
-void Raft::on_failed(VoterId replica, Instant now, Effects& effects) {
+void Raft::on_failed(VoterId replica, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_failed(replica);
   state_->settle();
 }
 
-void Raft::set_unfit(std::vector<VoterId> replicas, Instant now, Effects& effects) {
+void Raft::set_unfit(std::vector<VoterId> replicas, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->unfit = std::move(replicas);
   state_->settle();
@@ -92,55 +92,55 @@ void Raft::set_down(std::vector<VoterId> replicas) {
   state_->down = std::move(replicas);
 }
 
-void Raft::hasten_heartbeat(Instant now, Effects& effects) {
+void Raft::hasten_heartbeat(Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->hasten_heartbeat();
   state_->settle();
 }
 
-void Raft::on_stored(StoreId id, Instant now, Effects& effects) {
+void Raft::on_stored(StoreId id, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_stored(id);
   state_->settle();
 }
 
-void Raft::on_store_refused(StoreId id, Instant now, Effects& effects) {
+void Raft::on_store_refused(StoreId id, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_store_refused(id);
   state_->settle();
 }
 
-void Raft::on_chunk_stored(ChunkId id, Instant now, Effects& effects) {
+void Raft::on_chunk_stored(ChunkId id, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_chunk_stored(id);
   state_->settle();
 }
 
-void Raft::on_chunk_refused(ChunkId id, Instant now, Effects& effects) {
+void Raft::on_chunk_refused(ChunkId id, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_chunk_refused(id);
   state_->settle();
 }
 
-void Raft::on_snapshot_saved(std::uint64_t size, Instant now, Effects& effects) {
+void Raft::on_snapshot_saved(std::uint64_t size, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_snapshot_saved(size);
   state_->settle();
 }
 
-void Raft::on_snapshot_failed(Instant now, Effects& effects) {
+void Raft::on_snapshot_failed(Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_snapshot_failed();
   state_->settle();
 }
 
-void Raft::retry_snapshot(Instant now, Effects& effects) {
+void Raft::retry_snapshot(Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->retry_snapshot();
   state_->settle();
 }
 
-void Raft::on_deadline(Instant now, Effects& effects) {
+void Raft::on_deadline(Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->on_deadline();
   state_->settle();
@@ -151,7 +151,7 @@ Instant Raft::next_deadline() const {
 }
 
 std::expected<Position, ProposeError> Raft::propose(SharedBytes command, Instant now,
-                                                    Effects& effects) {
+                                                    RaftEffects& effects) {
   const auto result = stage(std::move(command));
   flush(now, effects);
   return result;
@@ -161,27 +161,27 @@ std::expected<Position, ProposeError> Raft::stage(SharedBytes command) {
   return state_->propose(std::move(command));
 }
 
-void Raft::flush(Instant now, Effects& effects) {
+void Raft::flush(Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   state_->settle();
 }
 
 std::expected<Position, ChangeError> Raft::change(const MembershipChange& change, Instant now,
-                                                  Effects& effects) {
+                                                  RaftEffects& effects) {
   state_->begin(now, effects);
   const auto result = state_->change(change);
   state_->settle();
   return result;
 }
 
-std::expected<void, ReadError> Raft::read(ReadId id, Instant now, Effects& effects) {
+std::expected<void, ReadError> Raft::read(ReadId id, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   const auto result = state_->read(id);
   state_->settle();
   return result;
 }
 
-std::expected<void, TransferError> Raft::transfer(VoterId to, Instant now, Effects& effects) {
+std::expected<void, TransferError> Raft::transfer(VoterId to, Instant now, RaftEffects& effects) {
   state_->begin(now, effects);
   const auto result = state_->transfer(to);
   state_->settle();

@@ -123,60 +123,60 @@ class Raft {
   /// Begins a new group, on a replica that stored nothing so far (checked: is_new()). All members
   /// that begin the same group must give the same voters; all others join as learners and only
   /// wait.
-  void bootstrap(const Membership& membership, Instant now, Effects& effects);
+  void bootstrap(const Membership& membership, Instant now, RaftEffects& effects);
   /// The same with a first command, which is stored together with the membership.
   void bootstrap_with(const Membership& membership, SharedBytes command, Instant now,
-                      Effects& effects);
+                      RaftEffects& effects);
 
-  void on_message(VoterId from, Message message, Instant now, Effects& effects);
+  void on_message(VoterId from, Message message, Instant now, RaftEffects& effects);
 
   /// A failure detector has found that this replica failed, so if it was the leader, it no longer
   /// leads. This is only a hint and may be wrong: a follower of it now votes for others, and
   /// campaigns soon instead of after an election timeout; if the leader is heard after all, it is
   /// followed again. For other replicas this has no effect.
-  void on_failed(VoterId replica, Instant now, Effects& effects);
+  void on_failed(VoterId replica, Instant now, RaftEffects& effects);
   /// Names the replicas whose state machines have stopped, which may include this one. They store
   /// and vote as usual, but are elected only as a last resort, and should then hand over as soon as
   /// they have passed their log on. Safety does not depend on the list being right.
-  void set_unfit(std::vector<VoterId> replicas, Instant now, Effects& effects);
+  void set_unfit(std::vector<VoterId> replicas, Instant now, RaftEffects& effects);
   /// Names the replicas that the failure detector knows to be down. A leader whose disk hangs does
   /// not count on them to elect a successor. Safety does not depend on the list being right.
   void set_down(std::vector<VoterId> replicas);
   /// Makes a leader's next heartbeat due now.
-  void hasten_heartbeat(Instant now, Effects& effects);
+  void hasten_heartbeat(Instant now, RaftEffects& effects);
 
-  void on_stored(StoreId id, Instant now, Effects& effects);
-  void on_store_refused(StoreId id, Instant now, Effects& effects);
+  void on_stored(StoreId id, Instant now, RaftEffects& effects);
+  void on_store_refused(StoreId id, Instant now, RaftEffects& effects);
 
-  void on_chunk_stored(ChunkId id, Instant now, Effects& effects);
-  void on_chunk_refused(ChunkId id, Instant now, Effects& effects);
+  void on_chunk_stored(ChunkId id, Instant now, RaftEffects& effects);
+  void on_chunk_refused(ChunkId id, Instant now, RaftEffects& effects);
 
   /// The snapshot that TakeSnapshot asked for is durable, with `size` bytes; older ones may go.
-  void on_snapshot_saved(std::uint64_t size, Instant now, Effects& effects);
-  void on_snapshot_failed(Instant now, Effects& effects);
+  void on_snapshot_saved(std::uint64_t size, Instant now, RaftEffects& effects);
+  void on_snapshot_failed(Instant now, RaftEffects& effects);
   /// Ends the back-off after on_snapshot_failed().
-  void retry_snapshot(Instant now, Effects& effects);
+  void retry_snapshot(Instant now, RaftEffects& effects);
 
   /// Call when now >= next_deadline(), after all input that had arrived by then was given; calling
   /// early is harmless and does nothing.
-  void on_deadline(Instant now, Effects& effects);
+  void on_deadline(Instant now, RaftEffects& effects);
   /// The one timer the world must keep. Recompute after every call.
   [[nodiscard]] Instant next_deadline() const;
 
   /// Appends a command. It is committed when Apply hands over this very position; it is lost when
   /// another term's entry is applied at that index; until then its outcome is open.
   [[nodiscard]] std::expected<Position, ProposeError> propose(SharedBytes command, Instant now,
-                                                              Effects& effects);
+                                                              RaftEffects& effects);
   /// Like propose(), but the command waits for flush(), so that many share one write and message.
   [[nodiscard]] std::expected<Position, ProposeError> stage(SharedBytes command);
-  void flush(Instant now, Effects& effects);
+  void flush(Instant now, RaftEffects& effects);
   [[nodiscard]] std::expected<Position, ChangeError> change(const MembershipChange& change,
-                                                            Instant now, Effects& effects);
+                                                            Instant now, RaftEffects& effects);
   /// Asks for a linearizable read: ReadReady or ReadFailed follows, exactly once.
-  [[nodiscard]] std::expected<void, ReadError> read(ReadId id, Instant now, Effects& effects);
+  [[nodiscard]] std::expected<void, ReadError> read(ReadId id, Instant now, RaftEffects& effects);
   /// Hands leadership to another voter: RoleChanged or TransferFailed follows.
   [[nodiscard]] std::expected<void, TransferError> transfer(VoterId to, Instant now,
-                                                            Effects& effects);
+                                                            RaftEffects& effects);
   /// The voter that, besides this leader, has most of the log; `nobody` if there is none.
   [[nodiscard]] VoterId transfer_target() const;
 

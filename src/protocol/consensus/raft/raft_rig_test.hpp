@@ -166,7 +166,7 @@ class RaftRig {
 
   Raft raft_;
   Instant now_{};
-  Effects effects_;
+  RaftEffects effects_;
   std::string text_;
   std::string transcript_;
   StoreId storing_{};

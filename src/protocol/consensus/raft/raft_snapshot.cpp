@@ -197,7 +197,7 @@ void Raft::State::on_chunk_refused(ChunkId id) {
 void Raft::State::installed(const SnapshotMeta& meta) {
   ROLLCALL_CHECK(meta.last.index > commit);
   ++counters.snapshots_installed;
-  log = Log(meta.last);
+  log = RaftLog(meta.last);
   stored = commit = applied = meta.last.index;
   snapshot = meta;
   keep_from_ = keep_from_stored_ = log.first();

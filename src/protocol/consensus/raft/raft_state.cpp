@@ -19,7 +19,7 @@ Raft::State::State(const Config& wanted, Stored kept, std::uint64_t seed, Instan
       now_(now) {
   Membership base;
   if (snapshot) {
-    log = Log(snapshot->last);
+    log = RaftLog(snapshot->last);
     base = snapshot->membership;
   }
   if (is_mutant(Mutant::forgets_vote)) hard.voted_for = stored_hard.voted_for = VoterId::nobody;
@@ -45,7 +45,7 @@ bool Raft::State::is_new() const {
   return hard == HardState{} && log.last() == Position{} && !store_ && !snapshot;
 }
 
-void Raft::State::begin(Instant now, Effects& effects) {
+void Raft::State::begin(Instant now, RaftEffects& effects) {
   ROLLCALL_CHECK(now >= now_);
   now_ = now;
   effects_ = &effects;

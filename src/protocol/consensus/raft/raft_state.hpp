@@ -45,13 +45,13 @@ class Raft::State {
   void check_invariants() const;
 
   /// Before and after every input.
-  void begin(Instant now, Effects& effects);
+  void begin(Instant now, RaftEffects& effects);
   void settle();
 
   // --- What there is; read by Raft's queries -------------------------------------------------
   Config config;
   Counters counters;
-  Log log;
+  RaftLog log;
   HardState hard;         // as it should be on the disk
   HardState stored_hard;  // as it is there
   Index stored{};         // the disk has the log's entries up to here
@@ -209,7 +209,7 @@ class Raft::State {
 
   Prng prng_;
   Instant now_{};
-  Effects* effects_ = nullptr;  // of the input at hand
+  RaftEffects* effects_ = nullptr;  // of the input at hand
 
   /// In the log or before it, by index; the first one is committed, the last one in force.
   std::vector<MembershipAt> memberships_;

@@ -245,7 +245,7 @@ TEST(RaftReplication, LargeEntriesMakeASnapshotDueAndDoNotTrail) {
   config.trailing_entries = 10'000;
   config.log_bytes_max = 4'000;
   Raft raft = std::move(Raft::create(config, {}, 1, Instant{}).value());
-  Effects effects;
+  RaftEffects effects;
   raft.bootstrap(voters(1), Instant{}, effects);
   int snapshots = 0;
   for (int i = 0; i < 2'000; ++i) {
@@ -420,7 +420,7 @@ TEST(RaftStart, ALogThatEndsBeforeTheSnapshotIsDeleted) {
                    1, Instant{})
           .value());
   EXPECT_EQ(raft.last(), at(9, 1));
-  Effects effects;
+  RaftEffects effects;
   raft.on_deadline(raft.next_deadline(), effects);
   const auto store = std::ranges::find_if(
       effects.list(), [](const Effect& effect) { return std::holds_alternative<Store>(effect); });

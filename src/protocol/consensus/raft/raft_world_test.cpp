@@ -40,11 +40,11 @@ void RaftWorld::start(VoterId id) {
   if (at.disk.snapshot) restore(id, at, *at.disk.snapshot);
 }
 
-void RaftWorld::schedule_own(VoterId id, Duration after, std::function<void(Effects&)> run) {
+void RaftWorld::schedule_own(VoterId id, Duration after, std::function<void(RaftEffects&)> run) {
   schedule(after, {.at = id, .life = hosts_[id].life, .run = std::move(run)});
 }
 
-void RaftWorld::on_disk(VoterId id, std::function<void(Effects&)> run) {
+void RaftWorld::on_disk(VoterId id, std::function<void(RaftEffects&)> run) {
   Host& at = hosts_[id];
   at.disk_free = std::max(at.disk_free, now_) + prng_.between(10us, faults.disk_max + 11us);
   schedule_own(id, at.disk_free - now_, std::move(run));
@@ -62,7 +62,7 @@ bool RaftWorld::step(Instant end) {
   }
   if (at > end || !objection().empty()) return false;
   now_ = std::max(now_, at);
-  Effects effects;
+  RaftEffects effects;
   if (due != VoterId::nobody) {
     hosts_[due].raft->on_deadline(now_, effects);
   } else {
@@ -73,7 +73,7 @@ bool RaftWorld::step(Instant end) {
   return true;
 }
 
-VoterId RaftWorld::run_first_event(Effects& effects) {
+VoterId RaftWorld::run_first_event(RaftEffects& effects) {
   Event event = std::move(events_.begin()->second);
   events_.erase(events_.begin());
   const VoterId due = event.at;
@@ -95,7 +95,7 @@ void RaftWorld::check_log_matching() {
   }
 }
 
-void RaftWorld::perform(VoterId id, Effects& effects) {
+void RaftWorld::perform(VoterId id, RaftEffects& effects) {
   Host& at = hosts_[id];
   for (Effect& effect : effects.list()) {
     std::visit([&](auto& one) { perform(id, at, one); }, effect);
@@ -109,7 +109,7 @@ void RaftWorld::perform(VoterId id, Host& at, Store& store) {
   const StoreId number = store.id;
   at.disk.begin(std::move(store));
   const bool refuse = prng_.chance(faults.refusals);
-  on_disk(id, [this, &at, number, refuse](Effects& effects) {
+  on_disk(id, [this, &at, number, refuse](RaftEffects& effects) {
     if (refuse || at.disk.full) {
       at.disk.refuse();
       return at.raft->on_store_refused(number, now_, effects);
@@ -149,7 +149,7 @@ void RaftWorld::transmit(VoterId from, VoterId to, const Message& message) {
   for (int copy = 0; copy < copies; ++copy) {
     if (prng_.chance(faults.loss)) continue;
     schedule(prng_.between(50us, faults.delay_max + 51us),
-             {.at = to, .life = 0, .run = [this, from, to, bytes](Effects& effects) {
+             {.at = to, .life = 0, .run = [this, from, to, bytes](RaftEffects& effects) {
                 if (cut_.contains({from, to})) return;
                 auto received = decode_message(bytes);
                 if (!received) return checkers_.object("effects", "sends what none can read");
@@ -159,7 +159,7 @@ void RaftWorld::transmit(VoterId from, VoterId to, const Message& message) {
 }
 
 void RaftWorld::perform(VoterId id, Host& at, StoreChunk& chunk) {
-  on_disk(id, [this, &at, chunk](Effects& effects) {
+  on_disk(id, [this, &at, chunk](RaftEffects& effects) {
     if (at.disk.full) return at.raft->on_chunk_refused(chunk.id, now_, effects);
     checkers_.require(at.disk.add_piece(chunk), "effects", "a piece that does not follow");
     at.raft->on_chunk_stored(chunk.id, now_, effects);
@@ -200,7 +200,7 @@ void RaftWorld::perform(VoterId id, Host& at, TakeSnapshot& take) {
   checkers_.snapshot(id, meta, at.state);
   ByteVector data(meta.size);
   std::memcpy(data.data(), &at.state, sizeof at.state);
-  schedule_own(id, prng_.between(1ms, 5ms), [this, &at, meta, data](Effects& effects) {
+  schedule_own(id, prng_.between(1ms, 5ms), [this, &at, meta, data](RaftEffects& effects) {
     if (at.disk.full) return at.raft->on_snapshot_failed(now_, effects);
     at.disk.snapshot = meta;
     at.disk.data = data;

@@ -82,7 +82,7 @@ class RaftWorld {
   void add(std::uint64_t id, const std::optional<Membership>& first = {}) {
     start(VoterId{id});
     if (!first) return;
-    input(id, [&](Raft& raft, Effects& effects) { raft.bootstrap(*first, now_, effects); });
+    input(id, [&](Raft& raft, RaftEffects& effects) { raft.bootstrap(*first, now_, effects); });
   }
   void add_group(std::uint64_t count) {
     for (std::uint64_t id = 1; id <= count; ++id) add(id, voters(count));
@@ -140,7 +140,7 @@ class RaftWorld {
     ByteVector command(bytes);
     for (std::byte& byte : command) byte = static_cast<std::byte>(prng_.next() & 0xFFU);
     std::expected<Position, ProposeError> result;
-    input(id, [&](Raft& raft, Effects& effects) {
+    input(id, [&](Raft& raft, RaftEffects& effects) {
       result = raft.propose(command, now_, effects);
       if (result) checkers_.proposed(VoterId{id}, *result, command);
     });
@@ -149,7 +149,7 @@ class RaftWorld {
   std::expected<Position, ChangeError> change(std::uint64_t id, ChangeKind kind,
                                               std::uint64_t member) {
     std::expected<Position, ChangeError> result;
-    input(id, [&](Raft& raft, Effects& effects) {
+    input(id, [&](Raft& raft, RaftEffects& effects) {
       result = raft.change({.kind = kind, .member = VoterId{member}}, now_, effects);
     });
     return result;
@@ -158,7 +158,7 @@ class RaftWorld {
     const ReadId read{++reads_};
     bool taken = false;
     checkers_.read_asked(VoterId{id}, read);
-    input(id, [&](Raft& raft, Effects& effects) {
+    input(id, [&](Raft& raft, RaftEffects& effects) {
       taken = raft.read(read, now_, effects).has_value();
     });
     if (!taken) checkers_.read_refused(read);
@@ -166,14 +166,14 @@ class RaftWorld {
   }
   bool transfer(std::uint64_t id, std::uint64_t to) {
     bool taken = false;
-    input(id, [&](Raft& raft, Effects& effects) {
+    input(id, [&](Raft& raft, RaftEffects& effects) {
       taken = raft.transfer(VoterId{to}, now_, effects).has_value();
     });
     return taken;
   }
   /// A message out of the blue, as from another replica.
   void inject(std::uint64_t from, std::uint64_t to, const Message& message) {
-    input(to, [&](Raft& raft, Effects& effects) {
+    input(to, [&](Raft& raft, RaftEffects& effects) {
       raft.on_message(VoterId{from}, message, now_, effects);
     });
   }
@@ -248,27 +248,27 @@ class RaftWorld {
   struct Event {
     VoterId at{};
     std::uint64_t life = 0;  // 0: any
-    std::function<void(Effects&)> run;
+    std::function<void(RaftEffects&)> run;
   };
 
   static std::string describe(const Raft& raft);
   void start(VoterId id);
   template <class Do>
   void input(std::uint64_t id, Do what) {
-    Effects effects;
+    RaftEffects effects;
     what(raft(id), effects);
     perform(VoterId{id}, effects);
   }
   void schedule(Duration after, Event event) { events_.emplace(now_ + after, std::move(event)); }
-  void schedule_own(VoterId id, Duration after, std::function<void(Effects&)> run);
+  void schedule_own(VoterId id, Duration after, std::function<void(RaftEffects&)> run);
   /// A disk does what it is asked to in order.
-  void on_disk(VoterId id, std::function<void(Effects&)> run);
+  void on_disk(VoterId id, std::function<void(RaftEffects&)> run);
   bool step(Instant end);
-  VoterId run_first_event(Effects& effects);
+  VoterId run_first_event(RaftEffects& effects);
   void check_log_matching();
 
   // --- what replicas ask for -----------------------------------------------------------------
-  void perform(VoterId id, Effects& effects);
+  void perform(VoterId id, RaftEffects& effects);
   void perform(VoterId id, Host& at, Store& store);
   void perform(VoterId id, Host& at, Send& send);
   void perform(VoterId id, Host& at, SendChunk& send);

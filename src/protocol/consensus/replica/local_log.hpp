@@ -146,8 +146,8 @@ class LocalLog {
   ReplicaContext& context_;
   Listener& listener_;
   std::optional<raft::Raft> raft_;
-  raft::Effects raft_effects_;  // empty between calls of the core
-  LogId id_;                    // nobody only while the core has stored nothing
+  raft::RaftEffects raft_effects_;  // empty between calls of the core
+  LogId id_;                        // nobody only while the core has stored nothing
   bool is_ending_ = false;
   raft::Index delivered_{};  // only grows; never below what the core has applied
   bool is_removed_ = false;  // a leader removed this member, and none has been heard since

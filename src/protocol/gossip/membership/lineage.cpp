@@ -3,10 +3,10 @@
 #include "protocol/gossip/membership/lineage.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <tuple>
 
 #include "base/cluster_id.hpp"
+#include "base/numbers.hpp"
 #include "base/prng.hpp"
 #include "protocol/gossip/membership/member_table.hpp"
 #include "protocol/wire/tags.hpp"
@@ -22,7 +22,8 @@ constexpr std::size_t cluster_id_digits = 32;
 ClusterClaim parse_claim(std::string_view text) {
   ClusterClaim claim;
   if (text.size() < lineage_head_digits) return claim;
-  std::from_chars(text.data(), text.data() + short_id_digits, claim.short_id, 16);
+  claim.short_id =
+      leading_number<decltype(claim.short_id)>(text.substr(0, short_id_digits), 16).value_or(0);
   text.remove_prefix(lineage_head_digits);
   claim.id = parse_life_id(text.substr(0, cluster_id_digits)).value_or(LifeId{});
   claim.is_tentative = !claim.id.is_nobody() && text.substr(cluster_id_digits).contains('t');

@@ -15,12 +15,12 @@ bool asks_for(const Record& record, Transport transport) {
 
 }  // namespace
 
-bool Routes::prefers_links() const {
+bool PeerRoutes::prefers_links() const {
   const Transport own = context_.config.transport;
   return own == Transport::tcp || own == Transport::quic || avoids_udp_;
 }
 
-std::optional<Slot> Routes::member_at(const Address& address) const {
+std::optional<Slot> PeerRoutes::member_at(const Address& address) const {
   if (const auto live = context_.table.find_live_at(address)) return live;
   for (const Slot slot : context_.table.failed()) {
     if (context_.table.at(slot).address == address) return slot;
@@ -28,7 +28,7 @@ std::optional<Slot> Routes::member_at(const Address& address) const {
   return std::nullopt;
 }
 
-Transport Routes::configured_for(const Address& to) const {
+Transport PeerRoutes::configured_for(const Address& to) const {
   if (!is_mixed_ && !prefers_links()) return Transport::udp;
   const Transport own = context_.config.transport;
   if (own == Transport::tcp) return own;
@@ -41,12 +41,12 @@ Transport Routes::configured_for(const Address& to) const {
   return is_quic ? own : Transport::udp;
 }
 
-Transport Routes::transport_to(const Address& to) const {
+Transport PeerRoutes::transport_to(const Address& to) const {
   if (std::ranges::find(detours_, to) != detours_.end()) return Transport::tcp;
   return avoids_udp_ ? Transport::tcp : configured_for(to);
 }
 
-void Routes::set_detours(std::vector<Address> members, bool is_for_all) {
+void PeerRoutes::set_detours(std::vector<Address> members, bool is_for_all) {
   detours_ = std::move(members);
   avoids_udp_ = is_for_all;
   // The other end would go on using them.
@@ -56,11 +56,11 @@ void Routes::set_detours(std::vector<Address> members, bool is_for_all) {
   }
 }
 
-std::size_t Routes::detours() const {
+std::size_t PeerRoutes::detours() const {
   return avoids_udp_ ? context_.others() : detours_.size();
 }
 
-std::optional<LinkId> Routes::find_way(const Address& to) {
+std::optional<LinkId> PeerRoutes::find_way(const Address& to) {
   if (pinned_ && pinned_->first == to) return pinned_->second;
   // Before it fails its only peer a node must hear itself, and a firewall may cover loopback too.
   const bool is_echo = links_.has_carried() && to == context_.config.advertise;
@@ -73,25 +73,25 @@ std::optional<LinkId> Routes::find_way(const Address& to) {
   return links_.use(to, transport);
 }
 
-std::optional<LinkId> Routes::choose(const Address& to) {
+std::optional<LinkId> PeerRoutes::choose(const Address& to) {
   const auto way = find_way(to);
   latest_ = way.value_or(LinkId::none);
   return way;
 }
 
-bool Routes::is_fallback(LinkId id) const {
+bool PeerRoutes::is_fallback(LinkId id) const {
   const Links::Link* const link = links_.find(id);
   return link != nullptr && link->transport == Transport::tcp &&
          configured_for(link->peer) != Transport::tcp;
 }
 
 /// Under heavy loss TCP does worse than UDP, so the fallback must never take UDP's chance away.
-bool Routes::is_in_doubt(LinkId id) const {
+bool PeerRoutes::is_in_doubt(LinkId id) const {
   const Links::Link* const link = links_.find(id);
   return link != nullptr && (!link->is_heard() || link->awaited != never) && is_fallback(id);
 }
 
-void Routes::on_member_changed(Slot slot) {
+void PeerRoutes::on_member_changed(Slot slot) {
   if (!context_.table.is_used(slot)) return;
   const Record& record = context_.table.at(slot);
   if (!is_live(record.state)) return;

@@ -18,9 +18,9 @@ inline constexpr std::string_view proxy_tag = "rollcall.proxy";
 /// Decides what carries a datagram to an address.
 ///
 /// Source: PROTOCOL.md, "Transports".
-class Routes {
+class PeerRoutes {
  public:
-  explicit Routes(Context& context) : context_(context), links_(context) {}
+  explicit PeerRoutes(Context& context) : context_(context), links_(context) {}
 
   /// The link to send on, or `none` for UDP; nothing if the datagram must be dropped.
   std::optional<LinkId> choose(const Address& to);

@@ -3,12 +3,12 @@
 #include "protocol/member/events/user_events.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "base/check.hpp"
 #include "base/ids.hpp"
+#include "base/numbers.hpp"
 #include "base/schema/errors.hpp"
 #include "base/text.hpp"
 #include "protocol/wire/tags.hpp"
@@ -38,9 +38,7 @@ std::optional<UserEvent> decode_event(std::string_view encoded) {
     if (key == event_name_key) event.name = value;
     if (key == payload_key) event.payload = value;
     if (key != time_key) continue;
-    std::int64_t time = 0;
-    std::from_chars(value.data(), value.data() + value.size(), time);
-    event.time = WallTime(Microseconds(time));
+    event.time = WallTime(Microseconds(leading_number<std::int64_t>(value).value_or(0)));
   }
   return UserEvents::check(event) ? std::optional(event) : std::nullopt;
 }

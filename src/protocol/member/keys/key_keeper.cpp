@@ -3,11 +3,11 @@
 #include "protocol/member/keys/key_keeper.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "base/numbers.hpp"
 #include "base/phrases.hpp"
 #include "base/schema/cut_off.hpp"
 #include "base/schema/errors.hpp"
@@ -64,9 +64,7 @@ std::set<std::string, std::less<>> id_set(std::string_view text) {
 }
 
 std::uint64_t number_in(std::string_view text) {
-  std::uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return leading_number<std::uint64_t>(text).value_or(0);
 }
 
 std::optional<std::string_view> fact(const gossip::MemberTable& members, gossip::Slot slot,

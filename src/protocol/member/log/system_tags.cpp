@@ -3,11 +3,11 @@
 #include "protocol/member/log/system_tags.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <utility>
 
 #include "base/ids.hpp"
+#include "base/numbers.hpp"
 #include "base/version.hpp"
 #include "protocol/wire/messages.hpp"
 #include "protocol/wire/tags.hpp"
@@ -16,15 +16,6 @@ namespace rollcall::member {
 namespace {
 
 constexpr std::size_t voter_digits = 16;
-
-template <class Number>
-std::optional<Number> parse_number(std::string_view text, int base) {
-  Number number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [at, error] = std::from_chars(text.data(), end, number, base);
-  if (text.empty() || error != std::errc() || at != end) return std::nullopt;
-  return number;
-}
 
 std::optional<consensus::LogId> parse_log(std::string_view text) {
   return text.empty() ? consensus::LogId{} : parse_life_id(text);

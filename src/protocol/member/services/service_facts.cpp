@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/numbers.hpp"
 #include "base/schema/errors.hpp"
 #include "base/service_name.hpp"
 #include "base/text.hpp"
@@ -62,8 +62,7 @@ GroupCheck parse_check(std::string_view text) {
   const auto interval = parse_duration(next());
   const auto timeout = parse_duration(next());
   for (std::uint16_t* const number : {&check.misses, &check.successes, &check.status}) {
-    const std::string digits = next();
-    std::from_chars(digits.data(), digits.data() + digits.size(), *number);
+    *number = leading_number<std::uint16_t>(next()).value_or(*number);
   }
   check.type = parse_check_type(type);
   if (!interval || !timeout || check.type == CheckType::none) return {};
@@ -150,8 +149,7 @@ struct FactFields {
     return found == tags.end() ? "" : found->second;
   }
   void number(std::string_view key, std::uint16_t& value) const {
-    const std::string digits = text(key);
-    std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    value = leading_number<std::uint16_t>(text(key)).value_or(value);
   }
   [[nodiscard]] Duration time(std::string_view key) const {
     return parse_duration(text(key)).value_or(Duration::zero());

@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <expected>
+#include <format>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
@@ -30,11 +29,11 @@ T single_field_body(Call& call) {
 std::string problem_of_seeds(const std::vector<std::string>& seeds) {
   if (seeds.empty()) return "give the HOST:PORT of at least one member";
   if (seeds.size() > seeds_max) {
-    return fmt::format("more than {} addresses; allowed: fewer", seeds_max);
+    return std::format("more than {} addresses; allowed: fewer", seeds_max);
   }
   for (const std::string& seed : seeds) {
     if (parse_peer_address(seed, default_member_port)) continue;
-    return fmt::format("'{}' is not the HOST:PORT of a member; allowed: {}", shown(seed),
+    return std::format("'{}' is not the HOST:PORT of a member; allowed: {}", shown(seed),
                        peer_address_rule);
   }
   return {};

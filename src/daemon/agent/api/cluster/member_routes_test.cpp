@@ -47,7 +47,7 @@ TEST_F(ApiTest, RefusesAStateThatIsNone) {
 }
 
 TEST_F(ApiTest, ShowsANewListWhenThereIsOne) {
-  const http::Router router = make_api(context(), http::Guard("0.0.0.0:7480"));
+  const http::Router router = make_api(context(), http::BrowserGuard("0.0.0.0:7480"));
   const auto list = [&] {
     auto recorded = std::make_shared<http::RecordedAnswer>();
     http::Request request;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 #include <vector>
 
@@ -12,6 +11,7 @@
 
 #include "base/ids.hpp"
 #include "base/letters.hpp"
+#include "base/numbers.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "client/api/types/status.hpp"
@@ -47,11 +47,10 @@ std::optional<ExpectedSettings> parse_etag(std::string_view text) {
   if (text.size() >= 2 && text.starts_with('"') && text.ends_with('"')) {
     text = text.substr(1, text.size() - 2);
   }
-  ExpectedSettings expected;
-  const char* const last = text.data() + text.size();
-  const auto [end, error] = std::from_chars(text.data(), last, expected.number);
-  if (error != std::errc{}) return std::nullopt;
-  std::string_view rest(end, static_cast<std::size_t>(last - end));
+  std::string_view rest = text;
+  const auto number = take_number<std::uint64_t>(rest);
+  if (!number) return std::nullopt;
+  ExpectedSettings expected{.number = *number};
   if (rest.empty()) return expected;
   if (rest.ends_with("-local")) rest.remove_suffix(std::string_view("-local").size());
   const bool is_mark =

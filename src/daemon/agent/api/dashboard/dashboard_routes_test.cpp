@@ -17,7 +17,7 @@ class ApiDashboardTest : public testing::Test {
  protected:
   ApiDashboardTest()
       : router_(make_api({agent_, [] { return std::make_shared<const Config>(); }},
-                         http::Guard("127.0.0.1:7480"))) {
+                         http::BrowserGuard("127.0.0.1:7480"))) {
     router_.set_gate([](const http::Request&, http::Right needed) {
       return needed == http::Right::open
                  ? std::nullopt

@@ -441,7 +441,7 @@ TEST(ApiGroups, WithoutAnAgreedSideEverythingAboutItIsRefused) {
   GroupsAgent agent(nullptr);
   const http::Router router =
       make_api({.agent = agent, .config = [] { return std::make_shared<const Config>(); }},
-               http::Guard("0.0.0.0:7480"));
+               http::BrowserGuard("0.0.0.0:7480"));
   const std::vector<std::pair<std::string, std::string>> asked = {
       {"GET", "/v1/groups"},
       {"GET", "/v1/groups/web"},

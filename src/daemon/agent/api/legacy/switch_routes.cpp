@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <format>
 #include <utility>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "base/schema/probe_pace.hpp"
@@ -55,7 +55,7 @@ SettingsChange read_switch_body(Call& call) {
     const std::string word = text_in(body, field);
     if (word != first && word != second) {
       call.refuse(invalid_value(
-          fmt::format("found '{}'; {} must be one of: {}, {}", shown(word), field, first, second),
+          std::format("found '{}'; {} must be one of: {}, {}", shown(word), field, first, second),
           field));
     }
     return word == first;
@@ -75,7 +75,7 @@ SettingsChange read_switch_query(Call& call) {
   const auto is_first = [&call](const char* name, std::string_view first, std::string_view second) {
     const std::string_view word = call.request.parameter(name).value_or("");
     if (word != first && word != second) {
-      call.refuse(invalid_value(fmt::format("{} must be '{}' or '{}'", name, first, second), name));
+      call.refuse(invalid_value(std::format("{} must be '{}' or '{}'", name, first, second), name));
     }
     return word == first;
   };

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "daemon/agent/api/routing/call.hpp"
 
-#include <charconv>
 #include <chrono>
+#include <format>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/numbers.hpp"
 #include "base/text.hpp"
 #include "daemon/agent/auth/token_log.hpp"
 #include "system/io/process/clock.hpp"
@@ -42,7 +42,7 @@ void Call::deny_if(const std::optional<http::Problem>& objection) {
 }
 
 void Call::refuse_value(std::string_view field, std::string_view found, std::string_view allowed) {
-  refuse(invalid_value(fmt::format("found '{}'; allowed: {}", shown(found), allowed),
+  refuse(invalid_value(std::format("found '{}'; allowed: {}", shown(found), allowed),
                        std::string(field)));
 }
 
@@ -88,7 +88,7 @@ bool Call::flag(std::string_view name, bool otherwise) {
 bool Call::chooses(std::string_view name, std::string_view usual, std::string_view other) {
   const std::string_view word = request.parameter(name).value_or(usual);
   if (word != usual && word != other) {
-    refuse_value(name, word, fmt::format("{} or {}", usual, other));
+    refuse_value(name, word, std::format("{} or {}", usual, other));
   }
   return word == other;
 }
@@ -141,11 +141,9 @@ std::optional<std::uint64_t> Call::since(std::string_view allowed) {
 
 std::uint64_t Call::number(std::string_view field, std::string_view text,
                            std::string_view allowed) {
-  std::uint64_t value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc() || stopped != end) refuse_value(field, text, allowed);
-  return value;
+  const auto value = parse_number<std::uint64_t>(text);
+  if (!value) refuse_value(field, text, allowed);
+  return value.value_or(0);
 }
 
 api::JsonView Call::json(std::string_view wanted) {
@@ -157,7 +155,7 @@ api::JsonView Call::json(std::string_view wanted) {
 
 api::JsonView Call::object(std::string_view meant) {
   if (const auto view = body_of(*this).view({}); view && view->is_object()) return *view;
-  const std::string wanted = fmt::format("send a JSON object with {}", meant);
+  const std::string wanted = std::format("send a JSON object with {}", meant);
   if (request.body.empty()) refuse(invalid_value("there is no body; " + wanted));
   const api::JsonView other = json(wanted);
   refuse(invalid_value("the body is not a JSON object; " + wanted));
@@ -178,7 +176,7 @@ void Call::expect_no_body() {
 void Call::expect_no_command(const GroupCheck& check) {
   if (check.type != CheckType::command) return;
   const std::string_view allowed = api::annotation<&GroupCheck::type>.allowed;
-  refuse(invalid_value(fmt::format(R"(found "command"; allowed: {})", allowed), "check.type"));
+  refuse(invalid_value(std::format(R"(found "command"; allowed: {})", allowed), "check.type"));
 }
 
 }  // namespace rollcall::agent

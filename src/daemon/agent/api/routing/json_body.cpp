@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <cstddef>
 #include <format>
@@ -16,6 +15,7 @@
 #include <boost/json/basic_parser_impl.hpp>
 #include <boost/json/src.hpp>  // in place of a library to link
 
+#include "base/numbers.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "daemon/agent/api/routing/api_json.hpp"
@@ -88,8 +88,7 @@ class JsonBody::Collector {
   /// The parser's own value can be off by the last bit.
   bool on_double(double number, Text text, Code& code) {
     if (!std::isfinite(number)) return stop(code, Flaw::syntax, "a number is too large");
-    std::from_chars(text.begin(), text.end(), number);
-    return add(number);
+    return add(parse_number<double>(text).value_or(number));
   }
   bool on_bool(bool value, Code&) { return add(value); }
   bool on_null(Code&) { return add(nullptr); }

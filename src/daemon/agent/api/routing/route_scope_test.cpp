@@ -42,7 +42,7 @@ class ForeignTokenTest : public ApiTest {
   }
   std::shared_ptr<http::RecordedAnswer> ask_consul(const std::string& method, std::string path,
                                                    const std::string& body = {}) {
-    consul::ConsulApi port(agent_, {.guard = http::Guard("0.0.0.0:8500"),
+    consul::ConsulApi port(agent_, {.guard = http::BrowserGuard("0.0.0.0:8500"),
                                     .token_of = [this](const http::Request& one) {
                                       return gate_.token_of(one, now_);
                                     }});
@@ -63,7 +63,7 @@ TEST_F(ForeignTokenTest, IsRefusedOnEveryRouteThatIsNotAnException) {
   SignIn sign_in(gate_, {}, now_);
   ApiContext guarded = context();
   guarded.sign_in = &sign_in;
-  const http::Router router = make_api(guarded, http::Guard("0.0.0.0:7480"));
+  const http::Router router = make_api(guarded, http::BrowserGuard("0.0.0.0:7480"));
 
   std::set<std::string> admitted;
   for (const http::Route& route : router.routes()) {

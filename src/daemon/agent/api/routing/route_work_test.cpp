@@ -16,7 +16,7 @@ http::Work work_of(http::Request request) {
   static GroupsAgent agent;
   static const http::Router router =
       make_api({.agent = agent, .config = [] { return std::make_shared<const Config>(); }},
-               http::Guard("0.0.0.0:7480"));
+               http::BrowserGuard("0.0.0.0:7480"));
   return router.work_of(request);
 }
 
