@@ -122,8 +122,8 @@ class Candidate {
   using OnChange = std::function<void()>;
   using Meta = std::map<std::string, std::string, std::less<>>;
 
-  /// `groups` must outlive the candidate. Errors: invalid_option, with the field; overloaded, if no
-  /// thread can start.
+  /// `groups` is from Agent::groups(), and must outlive the candidate. Errors: invalid_option, with
+  /// the field; overloaded, if no thread can start.
   static std::expected<Candidate, Error> create(Groups& groups, const CandidateOptions& options,
                                                 OnChange on_change = {});
   Candidate(Candidate&&) noexcept;
