@@ -20,7 +20,7 @@ include(rollcall_rooms)
 include(rollcall_embed)
 
 # --- the library -------------------------------------------------------------------------------
-rollcall_room(base WITHOUT schema documents charts)
+rollcall_room(base WITHOUT schema documents charts LINKS Boost::headers)
 set_source_files_properties(src/base/version.cpp PROPERTIES
   COMPILE_DEFINITIONS ROLLCALL_VERSION="${PROJECT_VERSION}")
 set(commit_source "${PROJECT_BINARY_DIR}/generated/build_commit.cpp")

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The dependency rule of ARCHITECTURE.md, on every #include of the tree.
 
-The pure rooms see neither the operating system nor a third party, except that seal has libsodium.
+The pure rooms see neither the operating system nor a third party, except that seal has libsodium
+and base Boost's decoder of UTF-8.
 A room's code is in the room's namespace.
 """
 import pathlib
@@ -45,7 +46,7 @@ ROOMS = {
     "sim": {
         "base", "schema", "wire", "gossip", "registry", "consensus", "seal", "member", "sim",
         "rollcall"},
-    "documents": {"base", "documents"},
+    "documents": {"base"},
     "charts": {"base", "charts"},
     "lab": {"base", "schema", "wire", "gossip", "documents", "charts", "sim", "lab"},
     "runtime": {
@@ -109,8 +110,9 @@ PARTIES = {
     "openssl": {"io/tls"},
     "CLI": {"agent", "cli", "lab_cli", "terminal"},
 }
-# Parts of a third party that fewer may see than the rest of it.
+# Parts of a third party that other rooms may see than the rest of it.
 PARTS = {
+    "boost/locale/utf.hpp": {"base"},
     "boost/asio/ssl": {"io/tls"},
     "boost/beast/ssl": {"io/tls"},
 }

@@ -7,6 +7,8 @@
 #include <charconv>
 #include <cmath>
 
+#include <boost/locale/utf.hpp>
+
 #include "base/numbers.hpp"
 #include "base/unicode_controls.hpp"
 
@@ -44,41 +46,12 @@ std::optional<double> parse_fraction(std::string_view text) {
   return number;
 }
 
-/// The first byte of a character, and what may follow: the second byte has a range of its own,
-/// which leaves out long forms, surrogates and what is beyond Unicode; further ones are 80 to BF.
-struct Utf8Head {
-  unsigned char first;
-  unsigned char last;
-  unsigned char second_low;
-  unsigned char second_high;
-  std::size_t size;
-};
-constexpr std::array<Utf8Head, 9> utf8_heads = {{{0x00, 0x7F, 0x80, 0xBF, 1},
-                                                 {0xC2, 0xDF, 0x80, 0xBF, 2},
-                                                 {0xE0, 0xE0, 0xA0, 0xBF, 3},
-                                                 {0xE1, 0xEC, 0x80, 0xBF, 3},
-                                                 {0xED, 0xED, 0x80, 0x9F, 3},
-                                                 {0xEE, 0xEF, 0x80, 0xBF, 3},
-                                                 {0xF0, 0xF0, 0x90, 0xBF, 4},
-                                                 {0xF1, 0xF3, 0x80, 0xBF, 4},
-                                                 {0xF4, 0xF4, 0x80, 0x8F, 4}}};
-
-bool is_between(char c, unsigned char low, unsigned char high) {
-  const auto byte = static_cast<unsigned char>(c);
-  return byte >= low && byte <= high;
-}
-
 /// The size of the character that the text begins with; 0 when it is none.
 std::size_t utf8_size(std::string_view text) {
-  const auto* const head = std::ranges::find_if(utf8_heads, [&](const Utf8Head& one) {
-    return is_between(text.front(), one.first, one.last);
-  });
-  if (head == utf8_heads.end() || text.size() < head->size) return 0;
-  if (head->size == 1) return 1;
-  const bool is_whole = is_between(text[1], head->second_low, head->second_high) &&
-                        std::ranges::all_of(text.substr(2, head->size - 2),
-                                            [](char c) { return is_between(c, 0x80, 0xBF); });
-  return is_whole ? head->size : 0;
+  namespace utf = boost::locale::utf;
+  std::string_view::const_iterator end = text.begin();
+  const bool is_letter = utf::is_valid_codepoint(utf::utf_traits<char>::decode(end, text.end()));
+  return is_letter ? static_cast<std::size_t>(end - text.begin()) : 0;
 }
 
 unsigned char byte_at(std::string_view text, std::size_t at) {

@@ -30,7 +30,7 @@ TEST(WrittenText, IsTheSameHoweverItWasSaved) {
   for (const bool is_big : {false, true}) {
     const std::string mark = is_big ? "\xFE\xFF" : "\xFF\xFE";
     EXPECT_EQ(written_text(mark + utf16("name: a\r\njoin: b\r\n", is_big)), text);
-    EXPECT_EQ(written_text(utf16(text, is_big)), text) << "without a mark";
+    EXPECT_EQ(written_text(utf16(text, is_big)), utf16(text, is_big)) << "without a mark";
   }
 }
 
@@ -54,6 +54,8 @@ TEST(WrittenText, KeepsLettersOfEveryLength) {
                                      5)),
             "a\xEF\xBF\xBD")
       << "half a unit";
+  EXPECT_EQ(written_text(std::string("\xFE\xFF\xD8\x34\0a", 6)), "\uFFFDa")
+      << "a letter behind half a character";
 }
 
 TEST(WrittenText, LeavesToItsReaderWhatIsNoText) {

@@ -47,6 +47,10 @@ Token token_of(const std::string& given) {
       return std::unexpected(http::ClientError{http::ClientErrorCode::exhausted, *limit});
     }
     token = written_text(std::string(as_text(*bytes)));
+    if (token.contains('\0')) {
+      return refuse(given.substr(1) +
+                    " has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
+    }
   }
   token = token.substr(0, token.find_first_of(" \t\r\n"));
   const bool is_word = std::ranges::all_of(token, [](char c) { return c > ' ' && c <= '~'; });

@@ -194,6 +194,11 @@ TEST_F(SealedTest, AKeyFileThatOthersMayReadOrThatHasNoKeyIsRefused) {
   EXPECT_EQ(wrong.status, 2);
   EXPECT_THAT(wrong.err, HasSubstr("line 1: this is not a key (8 characters)"));
   EXPECT_THAT(wrong.err, Not(HasSubstr("c2hv")));
+
+  std::ofstream(file) << std::string("o\0p\0e\0n\0", 8);
+  const RunResult unmarked = rollcall(agent);
+  EXPECT_EQ(unmarked.status, 2);
+  EXPECT_THAT(unmarked.err, HasSubstr("like UTF-16 without a byte-order mark; save it as UTF-8"));
 }
 
 /// As people do who do not read how: each machine is shut out until the next has the new key, too.

@@ -32,8 +32,12 @@ std::expected<std::string, std::string> read_text(std::istream& stream, std::siz
   stream.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (stream.bad()) return cannot_be_read();
   text.resize(static_cast<std::size_t>(stream.gcount()));
-  if (text.size() <= bytes_max) return written_text(std::move(text));
-  return std::unexpected("is longer than " + std::to_string(bytes_max) + " bytes");
+  if (text.size() > bytes_max) {
+    return std::unexpected("is longer than " + std::to_string(bytes_max) + " bytes");
+  }
+  text = written_text(std::move(text));
+  if (!text.contains('\0')) return text;
+  return std::unexpected("has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
 }
 
 }  // namespace rollcall::documents

@@ -12,7 +12,7 @@
 namespace rollcall::documents {
 
 /// Reads a whole file of limited size, converted by written_text(), or returns the reason why not:
-/// "cannot be read: …", "is longer than …".
+/// "cannot be read: …", "is longer than …", "has NUL bytes, …".
 std::expected<std::string, std::string> read_text(const std::filesystem::path& file,
                                                   std::size_t bytes_max);
 /// The same for a stream, such as standard input.

@@ -3,6 +3,7 @@
 #include "base/documents/documents.hpp"
 
 #include <fstream>
+#include <string>
 
 #include <gtest/gtest.h>
 
@@ -28,6 +29,17 @@ TEST_F(ReadTextTest, RefusesOneByteMore) {
   std::ofstream(file_) << "five!";
 
   EXPECT_EQ(read_text(file_, 4).error(), "is longer than 4 bytes");
+}
+
+TEST_F(ReadTextTest, RefusesUtf16OnlyWithoutAMark) {
+  const std::string utf16("o\0k\0", 4);
+
+  std::ofstream(file_) << "\xFF\xFE" << utf16;
+  EXPECT_EQ(read_text(file_, 6), "ok");
+
+  std::ofstream(file_) << utf16;
+  EXPECT_EQ(read_text(file_, 6).error(),
+            "has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
 }
 
 TEST_F(ReadTextTest, SaysWhyAFileCannotBeRead) {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <csignal>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
 #include <string>
 #include <system_error>
@@ -13,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/address.hpp"
+#include "base/documents/documents.hpp"
 #include "base/founding.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
@@ -71,13 +71,6 @@ terminal::Outcome<agent::Config> config_of(const InitOptions& options, const Mac
 
 // --- The key -------------------------------------------------------------------------------------
 
-std::string read_all(std::istream& in) {
-  std::string text(key_bytes_max, '\0');
-  in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  text.resize(static_cast<std::size_t>(in.gcount()));
-  return text;
-}
-
 /// How the terminal was before it was silenced.
 termios& terminal_before() {
   static termios before{};
@@ -119,14 +112,17 @@ std::string ask_for_key() {
 /// The key of a cluster that there is, or a new one.
 terminal::Outcome<std::string> key_for(const InitOptions& options, const std::string& cluster) {
   if (options.join.empty() && options.key_file.empty()) return seal::new_key() + "\n";
-  std::string text;
-  if (!options.key_file.empty() && options.key_file != "-") {
-    std::ifstream file(options.key_file, std::ios::binary);
-    if (!file) return terminal::refused("init", "cannot read " + options.key_file);
-    text = read_all(file);
-  } else {
-    text = ::isatty(STDIN_FILENO) != 0 ? ask_for_key() : read_all(std::cin);
+  const bool is_file = !options.key_file.empty() && options.key_file != "-";
+  const auto from_input = [] {
+    return ::isatty(STDIN_FILENO) != 0 ? ask_for_key()
+                                       : documents::read_text(std::cin, key_bytes_max);
+  };
+  auto read = is_file ? documents::read_text(options.key_file, key_bytes_max) : from_input();
+  if (!read) {
+    return terminal::refused("init",
+                             (is_file ? options.key_file : "standard input") + " " + read.error());
   }
+  std::string text = *std::move(read);
   const bool is_empty = text.find_first_not_of(" \t\r\n") == std::string::npos;
   const auto keys = seal::KeyRing::parse(text, cluster);
   if (!keys) {

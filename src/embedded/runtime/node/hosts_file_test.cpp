@@ -62,6 +62,13 @@ TEST_F(HostsFileTest, ReadsWhatWindowsWrites) {
   }
 }
 
+TEST_F(HostsFileTest, RefusesUtf16WithoutAMark) {
+  write(std::string_view("d\0b\0\n\0", 6));
+
+  EXPECT_EQ(to_text(read_hosts_file(path_).error(), "hosts"),
+            "hosts: has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
+}
+
 TEST_F(HostsFileTest, NamesTheLineThatIsNoHost) {
   for (const auto* const line : {"a b", "a:0", "0.0.0.0", "a:70000"}) {
     write("10.0.0.1\n" + std::string(line) + "\n");
@@ -98,9 +105,9 @@ TEST_F(HostsFileTest, RefusesWhatWouldNeverEndAndLinesThatDo) {
   EXPECT_EQ(read_hosts_file(path_)->size(), 1U);
   write(std::string(254, 'h'));
   EXPECT_EQ(read_hosts_file(path_).error().line, 1);
-  write(std::string("\xff\0\x1b[2J", 6));
+  write("\xff\1\x1b[2J");
   EXPECT_EQ(read_hosts_file(path_).error().message,
-            "found '\\xFF\\x00\\x1B[2J'; allowed: one HOST or HOST:PORT per line");
+            "found '\\xFF\\x01\\x1B[2J'; allowed: one HOST or HOST:PORT per line");
 }
 
 TEST_F(HostsFileTest, GivesWhatTheFileSaysNow) {

@@ -54,12 +54,15 @@ std::expected<std::string, Error> read_secret_file(const std::string& path, cons
   for (;;) {
     const ssize_t size = ::read(file.get(), piece.data(), piece.size());
     if (size < 0) return refusal(" cannot be read: " + io::os_text(errno));
-    if (size == 0) return written_text(std::move(text));
+    if (size == 0) break;
     text.append(piece.data(), static_cast<std::size_t>(size));
     if (text.size() > key_file_bytes_max) {
       return refusal(" is longer than " + std::to_string(key_file_bytes_max) + " bytes");
     }
   }
+  text = written_text(std::move(text));
+  if (!text.contains('\0')) return text;
+  return refusal(" has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
 }
 
 }  // namespace
