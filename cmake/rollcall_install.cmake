@@ -69,7 +69,7 @@ if(TARGET rollcall)
   rollcall_printed("${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d" rollcall.fish completion fish)
   rollcall_printed("${CMAKE_INSTALL_MANDIR}/man1" rollcall.1 man)
   add_custom_target(rollcall_printed ALL DEPENDS ${printed_files})
-  if(TARGET rollcall_process_tests)
-    add_dependencies(rollcall_process_tests rollcall_printed rollcall_shared)  # they install and package all this
+  if(TARGET rollcall_daemon_tests)
+    add_dependencies(rollcall_daemon_tests rollcall_printed rollcall_shared)  # they install and package all this
   endif()
 endif()

@@ -117,11 +117,11 @@ function(rollcall_test_program name)
   endforeach()
 endfunction()
 
-# rollcall_test_folder(KIND …): all of tests/KIND as one program.
-function(rollcall_test_folder kind)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/${kind}/*.cpp")
+# rollcall_test_folder(FOLDER …): all of tests/FOLDER as one rollcall_test_program.
+function(rollcall_test_folder folder)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/${folder}/*.cpp")
   list(FILTER sources EXCLUDE REGEX "/known_bad/")
-  rollcall_test_program(rollcall_${kind}_tests LABEL ${kind} SOURCES ${sources} ${ARGN})
+  rollcall_test_program(rollcall_${folder}_tests SOURCES ${sources} ${ARGN})
 endfunction()
 
 if(ROLLCALL_TESTS)
@@ -144,17 +144,18 @@ if(ROLLCALL_TESTS)
                           SHARDS 4 SANITIZERS ${sanitizers} OPTIONS ${options}
                           SOURCES ${sources} LINKS rollcall_${room} ${links})
   endforeach()
-  rollcall_test_folder(scenario SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 1 SANITIZERS asan
-                       LINKS rollcall_sim)
-  rollcall_test_folder(simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
+  rollcall_test_folder(gossip_scripts LABEL scenario SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX}
+                       SHARDS 1 SANITIZERS asan LINKS rollcall_sim)
+  rollcall_test_folder(simulation LABEL simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
                        SANITIZERS asan LINKS rollcall_lab rollcall_lease_server)
   rollcall_link_first(rollcall_simulation_tests base wire gossip registry consensus member sim lab)
 endif()
 
-# rollcall_real_tests(KIND [FILE…]): all of tests/KIND as one program that starts real processes.
+# rollcall_real_tests(KIND PATTERN…): these files below tests/ as one program that starts real processes.
 function(rollcall_real_tests kind)
-  file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/${kind}/*.cpp")
-  rollcall_test_executable(rollcall_${kind}_tests ASIO SOURCES ${sources} ${ARGN}
+  list(TRANSFORM ARGN PREPEND "${PROJECT_SOURCE_DIR}/tests/" OUTPUT_VARIABLE patterns)
+  file(GLOB sources CONFIGURE_DEPENDS ${patterns})
+  rollcall_test_executable(rollcall_${kind}_tests ASIO SOURCES ${sources}
                            LINKS rollcall_launcher rollcall_capi Boost::headers
                                  nlohmann_json::nlohmann_json Threads::Threads)
   add_dependencies(rollcall_${kind}_tests rollcall rollcall-lab)
@@ -172,15 +173,16 @@ if(ROLLCALL_TESTS)
   # Under a sanitizer it would find a slow program, not a fault.
   # One whose name ends in LibraryTest starts no rollcall, so a sanitizer's program changes nothing.
   # One whose name begins with Netns has the same threads as the others, on another network.
-  rollcall_real_tests(process)
-  rollcall_discover(process "-*SoloTest.*:*LibraryTest.*:Netns*" LABELS process)
-  rollcall_discover(process "*LibraryTest.*" LABELS process-library)
-  rollcall_discover(process "Netns*-*SoloTest.*" LABELS process-netns)
-  rollcall_discover(process "*SoloTest.*" LABELS process-solo PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
+  rollcall_real_tests(daemon daemon/*.cpp consul/*.cpp)
+  rollcall_discover(daemon "-*SoloTest.*:*LibraryTest.*:Netns*" LABELS process)
+  rollcall_discover(daemon "*LibraryTest.*" LABELS process-library)
+  rollcall_discover(daemon "Netns*-*SoloTest.*" LABELS process-netns)
+  rollcall_discover(daemon "*SoloTest.*" LABELS process-solo PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
 
   # Packages, containers, the browser and the manual. The packages are made once for all of them.
-  rollcall_real_tests(system "${PROJECT_SOURCE_DIR}/tests/process/agents.cpp"
-                      "${PROJECT_SOURCE_DIR}/tests/process/etcd_cluster.cpp")
+  rollcall_real_tests(system containers/*.cpp cpp_consumers/*_test.cpp dashboard/*.cpp
+                      debian_package/*.cpp manual/*.cpp nemesis/*.cpp
+                      daemon/agents.cpp daemon/etcd_cluster.cpp)
   set(packaging_suites "*Package*Test.*:InstalledLibraryTest.*:*ContainersTest.*")
   rollcall_discover(system "-FirstStepsTest.*:${packaging_suites}" LABELS system
                     PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
@@ -197,12 +199,20 @@ if(ROLLCALL_TESTS)
                        TIMEOUT ${ROLLCALL_PROCESS_SECONDS_MAX})
 endif()
 
-# rollcall_program_test(NAME LABEL SECONDS [WRAPPER…]): tests/programs/NAME_test.py, with this build's library.
+# rollcall_program_test(NAME LABEL SECONDS [WRAPPER…]): tests/*/NAME_test.py, with this build's library.
 function(rollcall_program_test name label seconds)
-  add_test(NAME programs.${name} COMMAND ${ARGN} /usr/bin/python3 -m unittest -v ${name}_test
-           WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/tests/programs")
-  set_tests_properties(programs.${name} PROPERTIES LABELS ${label} TIMEOUT ${seconds} ENVIRONMENT
-    "PYTHONPATH=${PROJECT_SOURCE_DIR}/python;ROLLCALL_LIBRARY=${PROJECT_BINARY_DIR}/librollcall.so.1")
+  file(GLOB script "${PROJECT_SOURCE_DIR}/tests/*/${name}_test.py")
+  list(LENGTH script count)
+  if(NOT count EQUAL 1)
+    message(FATAL_ERROR "${count} folders of tests/ have ${name}_test.py, but exactly one must")
+  endif()
+  cmake_path(GET script PARENT_PATH directory)
+  cmake_path(GET directory FILENAME folder)
+  add_test(NAME ${folder}.${name} COMMAND ${ARGN} /usr/bin/python3 -m unittest -v ${name}_test
+           WORKING_DIRECTORY "${directory}")
+  set(modules "${PROJECT_SOURCE_DIR}/python:${PROJECT_SOURCE_DIR}/tests/support")
+  set_tests_properties(${folder}.${name} PROPERTIES LABELS ${label} TIMEOUT ${seconds} ENVIRONMENT
+    "PYTHONPATH=${modules};ROLLCALL_LIBRARY=${PROJECT_BINARY_DIR}/librollcall.so.1")
 endfunction()
 
 if(ROLLCALL_TESTS)
@@ -253,12 +263,12 @@ if(ROLLCALL_TESTS)
   rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(install packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX})
   rollcall_program_test(install_from_git packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX}
-    "${PROJECT_SOURCE_DIR}/tests/embedding/from_git" "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}/pip")
-  set_tests_properties(programs.install PROPERTIES FIXTURES_REQUIRED packages
+    "${PROJECT_SOURCE_DIR}/tests/cpp_consumers/from_git" "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}/pip")
+  set_tests_properties(artefacts.install PROPERTIES FIXTURES_REQUIRED packages
                        PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
 endif()
 
-# The checks of the nemesis, on spoiled histories. The nemesis itself is a test in tests/system.
+# The checks of the nemesis, on spoiled histories. The nemesis itself is run by nemesis_test.cpp.
 if(ROLLCALL_TESTS)
   add_test(NAME nemesis.checks
            COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/tests/nemesis/checks_test.py")
@@ -272,19 +282,19 @@ if(ROLLCALL_TESTS)
   set_tests_properties(sharing.checks PROPERTIES LABELS unit TIMEOUT ${ROLLCALL_UNIT_SECONDS_MAX})
 endif()
 
-# tests/embedding/parent has this source as a part of its own build, which compiles the library anew.
+# tests/cpp_consumers/parent has this source as a part of its own build, which compiles the library anew.
 if(ROLLCALL_TESTS)
-  add_test(NAME embedding.subproject
-           COMMAND "${PROJECT_SOURCE_DIR}/tests/embedding/from_git" "${PROJECT_SOURCE_DIR}"
+  add_test(NAME cpp_consumers.subproject
+           COMMAND "${PROJECT_SOURCE_DIR}/tests/cpp_consumers/from_git" "${PROJECT_SOURCE_DIR}"
                    "${PROJECT_BINARY_DIR}/embedding"
                    "${CMAKE_CTEST_COMMAND}"
-                   --build-and-test "${PROJECT_SOURCE_DIR}/tests/embedding/parent"
+                   --build-and-test "${PROJECT_SOURCE_DIR}/tests/cpp_consumers/parent"
                                     "${PROJECT_BINARY_DIR}/embedding"
                    --build-generator "${CMAKE_GENERATOR}" --build-noclean
                    --build-options "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
                    --test-command "${CMAKE_CTEST_COMMAND}" --output-on-failure)
   # Its build uses all cores.
-  set_tests_properties(embedding.subproject PROPERTIES LABELS packaging RUN_SERIAL ON
+  set_tests_properties(cpp_consumers.subproject PROPERTIES LABELS packaging RUN_SERIAL ON
                        TIMEOUT ${ROLLCALL_EMBEDDING_SECONDS_MAX})
 endif()
 

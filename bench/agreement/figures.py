@@ -36,7 +36,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "bench/scale"), str(ROOT / "tests/programs")]
+sys.path[:0] = [str(ROOT / "bench/scale"), str(ROOT / "tests/support")]
 
 # Imported only here, for the line above is what lets Python find them.
 import agents  # noqa: E402

@@ -26,7 +26,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "bench/agreement"), str(ROOT / "bench/scale"),
-                str(ROOT / "tests/programs")]
+                str(ROOT / "tests/support")]
 
 # Imported only here, for the line above is what lets Python find them.
 import agents  # noqa: E402

@@ -157,7 +157,7 @@ class Layers(unittest.TestCase):
              '"embedded/runtime/network/loop.hpp"'),
             ("src/embedded/runtime/network/loop.cpp", "<boost/asio.hpp>"),
             ("src/embedded/runtime/network/loop.cpp", "<sys/socket.h>"),
-            ("tests/process/a.cpp", '"embedded/runtime/network/loop.hpp"'),
+            ("tests/daemon/a.cpp", '"embedded/runtime/network/loop.hpp"'),
         ]:
             self.assertEqual([], layer_problems(path, f"#include {header}"), (path, header))
 
@@ -179,7 +179,7 @@ class Words(unittest.TestCase):
         for path in ["src/protocol/gossip/a_test.cpp", "tests/simulation/a.cpp",
                      "src/embedded/runtime/a.cpp"]:
             self.assertEqual(1, len(word_problems(path, text)), path)
-        for path in ["src/embedded/runtime/a_test.cpp", "tests/process/a.cpp", "bench/a.cpp"]:
+        for path in ["src/embedded/runtime/a_test.cpp", "tests/daemon/a.cpp", "bench/a.cpp"]:
             self.assertEqual([], word_problems(path, text), path)
 
     def test_refuses_a_reminder_without_a_number(self):

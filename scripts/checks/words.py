@@ -28,7 +28,7 @@ CODE_WORDS = [
 # deadline. Where time is virtual, and on the protocol's own threads, nobody sleeps.
 SLEEPS = [(r"\b(sleep_for|sleep_until|usleep|nanosleep|(?<![\w.])sleep)\s*\(",
            "wait for a condition, with a deadline")]
-NO_SLEEP = ("tests/simulation/", "tests/scenario/", "tests/fuzz/")
+NO_SLEEP = ("tests/simulation/", "tests/gossip_scripts/", "tests/fuzz/")
 NO_SLEEP_OUTSIDE_TESTS = {"runtime", "http", "agent"}
 PURE = layers.PURE - {"rollcall"}
 # See layers.MUTEX_OF_IDENTITY.

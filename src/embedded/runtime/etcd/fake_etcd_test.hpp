@@ -21,7 +21,7 @@
 /// A stand-in for versions of etcd that are not installed here.
 ///
 /// Source:  what tests have it answer for 3.5 and 3.6 was made from their public source, and never
-///          compared with those servers. tests/process has the real etcd 3.4.
+///          compared with those servers. tests/daemon has the real etcd 3.4.
 namespace rollcall::runtime::etcd {
 
 /// An HTTP server on loopback that answers as the test says.

@@ -14,7 +14,7 @@
 #include "protocol/seal/token.hpp"
 
 /// Walks the agent's own tables of routes with a token of another team. A new route must refuse it,
-/// or be named here. tests/programs/teams_test.py tests what those exceptions do.
+/// or be named here. tests/http_api/teams_test.py tests what those exceptions do.
 namespace rollcall::agent {
 namespace {
 
