@@ -316,7 +316,7 @@ def registry(arguments: argparse.Namespace) -> None:
         emit("registry-memory", "rollcall", "MB", settled_memory(cluster) / 1e6, arguments)
         victim = next(agent for agent in cluster.agents if agent is not cluster.leader())
         other = next(agent for agent in cluster.agents if agent is not victim)
-        victim.process.kill()
+        victim.process.end()
         begin = time.monotonic()
         victim.start("--join", other.address)
         processes.wait_until("the restarted voter to have all",

@@ -14,7 +14,6 @@ new-disk    from the start of an agent with an empty data directory until it vot
 ready       from the start of an agent until all three are ready
 """
 import argparse
-import http.client
 import pathlib
 import random
 import shutil
@@ -24,7 +23,7 @@ import sys
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "scale")]
+sys.path[:0] = [str(HERE), str(HERE.parent / "scale"), str(HERE.parents[1] / "tests/support")]
 
 # Imported only here, for the line above is what lets Python find them.
 import agents  # noqa: E402
@@ -33,17 +32,6 @@ import processes  # noqa: E402
 
 SIZE = 3
 PORT = 21000  # the first of agents.Cluster
-
-
-def is_ready(agent: agents.Agent) -> bool:
-    connection = http.client.HTTPConnection(agents.LOOPBACK, agent.http_port, timeout=5.0)
-    try:
-        connection.request("GET", "/readyz")
-        return connection.getresponse().status == http.client.OK
-    except (OSError, http.client.HTTPException):
-        return False
-    finally:
-        connection.close()
 
 
 class Life:
@@ -55,7 +43,7 @@ class Life:
 
     def await_ready(self) -> None:
         for agent in self.cluster.agents:
-            processes.wait_until(f"{agent.name} to be ready", lambda: is_ready(agent), step=0.005)
+            processes.wait_until(f"{agent.name} to be ready", agent.serves, step=0.005)
 
     def restart(self) -> None:
         agent = self.drawn.choice(self.cluster.agents)

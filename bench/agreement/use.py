@@ -275,7 +275,7 @@ def count_allocations(arguments: argparse.Namespace) -> None:
     with allocations.counting(), Cluster(arguments.binary) as cluster:
         cluster.form()
         voters, _ = cluster.roles()
-        counts = allocations.for_a_write([voter.process.id for voter in voters],
+        counts = allocations.for_a_write([voter.process.pid for voter in voters],
                                          voters[0].http_address, cluster.token,
                                          arguments.size or 64_000)
     emit(arguments, "all", sum(counts), "allocations")
@@ -299,7 +299,7 @@ def unread_writes(binary: pathlib.Path, count: int, seconds: float) -> tuple[flo
             received.update(wire.received_over_tcp())
         packets = extra_packets(write, min(15, seconds / 3))
         writes = voters[0].request("GET", "/v1/groups/web")["view"]
-        sources = [max(voters, key=lambda voter: received[member.process.id, voter.process.id])
+        sources = [max(voters, key=lambda voter: received[member.process.pid, voter.process.pid])
                    for member in members]
         return packets / writes, [sources.count(voter) for voter in voters]
 

@@ -26,7 +26,7 @@ import time
 from collections.abc import Callable
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "bench" / "scale"))
+sys.path[:0] = [str(ROOT / "bench/scale"), str(ROOT / "tests/support")]
 
 # Imported only here, for the line above is what lets Python find them.
 import agents  # noqa: E402
@@ -86,7 +86,7 @@ def dns(arguments: argparse.Namespace) -> None:
                     ratios.append(own / theirs)
                     rates.append(own)
             finally:
-                peer.kill()
+                peer.end()
     emit("dns", "rollcall", "answers/cpu-s", statistics.median(rates), arguments)
     emit("dns", "rollcall/unbound", "ratio", statistics.median(ratios), arguments)
 
@@ -105,10 +105,10 @@ def gone(arguments: argparse.Namespace) -> None:
         cluster.start_joined()
         for victim in cluster.agents[1:arguments.repetitions + 1]:
             victim.request("PUT", "/v1/self/services/web", {"port": 80})
-            others = [agent for agent in cluster.others(victim) if agent.process.id]
+            others = [agent for agent in cluster.others(victim) if agent.process.pid]
             processes.wait_until("all to find it", lambda: all(found(one) == 1 for one in others))
             begin = time.monotonic()
-            victim.process.kill()
+            victim.process.end()
             late = others
             while late:
                 late = [one for one in late if found(one) > 0]

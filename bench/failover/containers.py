@@ -22,7 +22,7 @@ from collections.abc import Callable
 
 from handover import JOB, succession
 from results import emit
-from rig import PATIENCE, PROGRAM, Machine, Rig, eventually
+from rig import PATIENCE, Machine, Rig, eventually
 from runc import LEADER, ROLLCALL, Container
 
 HOLDERS: dict[str, Callable[[str], list[str]]] = {
@@ -43,17 +43,17 @@ def socket_of(machine: Machine) -> pathlib.Path:
 
 def restart_agent(machine: Machine, setup: str) -> None:
     machine.stop()
-    words = ["agent", "--config", machine.directory / "rollcall.yaml"]
+    flags = ["--config", machine.directory / "rollcall.yaml"]
     volumes = [machine.directory]
     if setup != "sidecar":
         socket_of(machine).parent.mkdir()
-        words += ["--http-socket", socket_of(machine)]
+        flags += ["--http-socket", socket_of(machine)]
         volumes.append(socket_of(machine).parent)
     if setup.startswith("sidecar"):
-        machine.agent = Container(machine.rig, [ROLLCALL, *words], {}, volumes=volumes,
+        machine.agent = Container(machine.rig, [ROLLCALL, "agent", *flags], {}, volumes=volumes,
                                   user=os.getuid())
     else:
-        machine.agent = machine.rig.run(PROGRAM, *words)
+        machine.agent = machine.rig.agent(*flags)
     machine.client()
     eventually(lambda: len(machine.ask("GET", "/v1/status")[1]["agreement"]["voters"]) == 3)
 

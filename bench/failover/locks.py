@@ -14,9 +14,11 @@ import os
 import pathlib
 import sys
 import time
+from collections.abc import Sequence
 from typing import Any
 
 import zookeeper
+from processes import Process
 from results import emit
 from rig import Program, Rig, eventually
 
@@ -29,7 +31,7 @@ HOLD_BATCH = 500
 @dataclasses.dataclass
 class Subject:
     name: str
-    servers: list[Program]
+    servers: list[Process]
     clients: list[Program]
 
 
@@ -47,7 +49,7 @@ def call(clients: list[Program], method: str, *arguments: object) -> list[Any]:
     return [json.loads(path.read_text()) for path in paths.values()]
 
 
-def cpu_ms(programs: list[Program]) -> float:
+def cpu_ms(programs: Sequence[Process]) -> float:
     """User and system time, including that of threads that have ended."""
     stats = (pathlib.Path(f"/proc/{program.pid}/stat").read_text() for program in programs)
     ticks = sum(int(field) for stat in stats for field in stat.rpartition(")")[2].split()[11:13])

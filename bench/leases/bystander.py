@@ -154,5 +154,5 @@ def measure(options: argparse.Namespace) -> None:
                 cluster.form()
                 for process in cluster.running:
                     for limit, most in limits.items():
-                        resource.prlimit(process.id, limit, (most, most))
+                        resource.prlimit(process.pid, limit, (most, most))
                 try_case(kind, int(times), cluster, options)

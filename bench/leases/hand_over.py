@@ -33,7 +33,7 @@ def cost(locks: int, waiters: int, options: argparse.Namespace) -> list[float]:
                 remote.python("leases/queue_client.py", *access) as queue:
             holder.call("take", [use.lock_name(number) for number in range(locks)], "24h")
             seconds: list[float] = queue.call("cost", waiters, options.turns,
-                                              [one.id for one in cluster.running], patience=600)
+                                              [one.pid for one in cluster.running], patience=600)
             if (held := holder.call("count_held")) != locks:
                 raise GaveUp(f"only {held} of {locks} idle locks were still held")
             return seconds

@@ -53,7 +53,7 @@ def cut_power(system: systems.System, jobs: Jobs, number: int, ttl: float) -> fl
     victim, heir = prepare(system, jobs, number, ttl)
     begin = time.time()
     victim.unplug()
-    system.servers[victim].kill()
+    system.servers[victim].end()
     jobs.kill(victim)
     took: float = jobs.programs[heir].call("since", jobs.locks[victim]) - begin
     if took < 0:

@@ -3,7 +3,6 @@
 """rollcall, etcd and ZooKeeper on hosts of a LAN. The first three hosts vote."""
 import abc
 import contextlib
-import http.client
 import json
 import os
 import pathlib
@@ -14,13 +13,14 @@ from typing import Any, Self
 
 import etcd
 import remote
-import writers
 import zookeeper
+from agent_process import CONNECTION_ERRORS, AgentProcess, Api
 from lan import Host
-from processes import Process, kill_all, wait_until
+from processes import GaveUp, Process, kill_all, wait_until
 
 VOTERS = 3
-AWAY = (OSError, http.client.HTTPException, writers.Refused)
+AWAY = (*CONNECTION_ERRORS, GaveUp)
+REQUEST_SECONDS_MAX = 10
 
 
 class System(contextlib.ExitStack, abc.ABC):
@@ -34,7 +34,10 @@ class System(contextlib.ExitStack, abc.ABC):
 
     @abc.abstractmethod
     def _configure(self) -> dict[Host, list[str]]:
-        """The command of each server."""
+        """The words that _launch() takes for each server."""
+
+    def _launch(self, words: list[str], log: pathlib.Path) -> Process:
+        return Process(words, log)
 
     @abc.abstractmethod
     def _leads(self, host: Host) -> bool | None:
@@ -52,7 +55,8 @@ class System(contextlib.ExitStack, abc.ABC):
 
     def start(self, host: Host) -> None:
         with host.entered():
-            self.servers[host] = Process(self._commands[host], self._directory / f"{host.name}.log")
+            self.servers[host] = self._launch(self._commands[host],
+                                              self._directory / f"{host.name}.log")
 
     def client(self, host: Host, ttl: float) -> remote.Program:
         with host.entered():
@@ -79,15 +83,6 @@ class System(contextlib.ExitStack, abc.ABC):
         return [host] if host in self.voters else self.voters
 
 
-def _ask(address: str, method: str, path: str, body: str = "", token: str = "") -> Any:
-    with contextlib.closing(http.client.HTTPConnection(address, timeout=10)) as server:
-        server.request(method, path, body, {"Authorization": f"Bearer {token}"} if token else {})
-        response = server.getresponse()
-        if response.status != 200:
-            raise writers.Refused(f"{method} {path}: {response.status} {response.read()!r}")
-        return json.load(response)
-
-
 class Rollcall(System):
     """Every host has an agent, as `rollcall init` sets it up."""
 
@@ -107,14 +102,16 @@ class Rollcall(System):
             with (home / "tokens").open("a") as tokens:
                 print(line, file=tokens)
             joining = joining or ["--join", bind, "--key-file", str(home / "cluster.key")]
-            commands[host] = [str(self._binary), "agent", "--config", str(home / "rollcall.yaml"),
-                              "--service", "checkout:8080",
+            commands[host] = ["--config", str(home / "rollcall.yaml"), "--service", "checkout:8080",
                               *([] if host in self.voters else ["--vote", "never"])]
         return commands
 
+    def _launch(self, words: list[str], log: pathlib.Path) -> Process:
+        return AgentProcess(self._binary, words, log)
+
     def ask(self, host: Host, method: str, path: str, body: str = "") -> Any:
-        with host.entered():
-            return _ask(self.HTTP, method, path, body, self.token)
+        api = Api(self.HTTP, self.token, REQUEST_SECONDS_MAX, host.entered)
+        return api.request(method, path, json.loads(body) if body else None)
 
     def _leads(self, host: Host) -> bool | None:
         view = self.ask(host, "GET", "/v1/groups/cluster?consistency=linearizable")
@@ -146,8 +143,9 @@ class Etcd(System):
         ] for host, url in urls.items()}
 
     def _leads(self, host: Host) -> bool | None:
-        _ask(f"{host.address}:2379", "POST", "/v3/kv/range", '{"key":"Lw=="}')
-        status = _ask(f"{host.address}:2379", "POST", "/v3/maintenance/status", "{}")
+        api = Api(f"{host.address}:2379", timeout=REQUEST_SECONDS_MAX)
+        api.request("POST", "/v3/kv/range", {"key": "Lw=="})
+        status = api.request("POST", "/v3/maintenance/status", {})
         return bool(status.get("leader") == status["header"]["member_id"])
 
     def _client(self, host: Host, ttl: float) -> remote.Program:

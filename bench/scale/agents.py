@@ -6,7 +6,6 @@ What an agent saw, and when, is read from its own events afterwards, so that wat
 agents nothing while they are measured. All clocks are the clock of this machine.
 """
 import datetime
-import http.client
 import json
 import pathlib
 import shutil
@@ -19,6 +18,7 @@ from typing import Any, Self
 
 import processes
 import samples
+from agent_process import AgentProcess, Api
 
 LOOPBACK = "127.0.0.1"
 LAG_SAMPLES = 200
@@ -27,7 +27,7 @@ Json = dict[str, Any]  # an object as the HTTP API takes and returns it
 Seen = tuple[str, str, float]  # an event: its type, the member's name, seconds since the epoch
 
 
-class Agent:
+class Agent(Api):
     def __init__(self, binary: pathlib.Path, directory: pathlib.Path, index: int, port: int,
                  http_port: int, flags: Sequence[str], prefix: Sequence[str] = (),
                  name: str = "") -> None:
@@ -37,20 +37,19 @@ class Agent:
         self.port = port
         self.http_port = http_port
         self.http_address = f"{LOOPBACK}:{http_port}"
+        super().__init__(self.http_address, timeout=30.0)
         data = directory / self.name
         data.mkdir(exist_ok=True)
         data.chmod(0o777)
         self._log = directory / f"{self.name}.log"
-        self.headers: dict[str, str] = {}  # of every request
         self._prefix = prefix
-        self._arguments = ["agent", "--name", self.name,
-                           "--bind", self.address, "--http", f"{LOOPBACK}:{http_port}",
-                           "--data-dir", str(data), *flags]
+        self._flags = ["--name", self.name, "--bind", self.address, "--http", self.http_address,
+                       "--data-dir", str(data), *flags]
         self._process: processes.Process | None = None
 
     def add_flags(self, *flags: str) -> None:
         """For the starts that follow."""
-        self._arguments += flags
+        self._flags += flags
 
     @property
     def has_started(self) -> bool:
@@ -64,32 +63,12 @@ class Agent:
         return self._process
 
     def start(self, *more: str) -> None:
-        command = [*self._prefix, str(self.binary), *self._arguments, *more]
-        self._process = processes.Process(command, self._log)
-
-    def request(self, method: str, path: str, body: Json | None = None,
-                timeout: float = 30.0) -> Json:
-        connection = http.client.HTTPConnection(LOOPBACK, self.http_port, timeout=timeout)
-        try:
-            headers = {"Content-Type": "application/json"} if body is not None else {}
-            connection.request(method, path, None if body is None else json.dumps(body),
-                               headers | self.headers)
-            response = connection.getresponse()
-            text = response.read()
-            if response.status >= 400:
-                raise processes.GaveUp(f"{self.name}: {method} {path}: {response.status} {text!r}")
-            answer: Json = json.loads(text)
-            return answer
-        finally:
-            connection.close()
+        self._process = AgentProcess(self.binary, [*self._flags, *more], self._log,
+                                     prefix=self._prefix)
 
     def answers(self) -> bool:
         self.process.check()
-        try:
-            self.request("GET", "/v1/status", timeout=2.0)
-            return True
-        except (OSError, http.client.HTTPException):
-            return False
+        return self.serves("/v1/status")
 
     def states(self) -> dict[str, str]:
         """name -> state, of all that this agent lists."""
@@ -124,23 +103,20 @@ class Agent:
         found: list[Seen] = []
         if last <= since:
             return found
-        connection = http.client.HTTPConnection(LOOPBACK, self.http_port, timeout=30.0)
-        connection.request("GET", f"/v1/events?since={since}", headers=self.headers)
-        response = connection.getresponse()
         index = since
-        while index < last:
-            line = response.readline()
-            if not line:
-                raise processes.GaveUp(f"{self.name}: the event stream ended at {index} of {last}")
-            if line.startswith(b"data:"):
-                event = json.loads(line[5:])
-                if "index" not in event:
-                    continue
-                index = event["index"]
-                member = event["member"]
-                name = member["name"] if isinstance(member, dict) else member
-                found.append((event["type"], name, seconds(event["time"])))
-        connection.close()
+        with self.open("GET", f"/v1/events?since={since}") as response:
+            while index < last:
+                line = response.readline()
+                if not line:
+                    raise processes.GaveUp(f"{self.name}: the events ended at {index} of {last}")
+                if line.startswith(b"data:"):
+                    event = json.loads(line[5:])
+                    if "index" not in event:
+                        continue
+                    index = event["index"]
+                    member = event["member"]
+                    name = member["name"] if isinstance(member, dict) else member
+                    found.append((event["type"], name, seconds(event["time"])))
         return found
 
 

@@ -21,20 +21,24 @@ import argparse
 import contextlib
 import functools
 import os
+import pathlib
 import signal
 import subprocess
 import sys
 import time
 from collections.abc import Iterator, Mapping, Sequence
 
-import agents
-import command_line
-from command_line import emit, emit_samples
-import memberlist
-import processes
-import production
-import switching
-import wire
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
+
+# Imported only here, for the line above is what lets Python find them.
+import agents  # noqa: E402
+import command_line  # noqa: E402
+from command_line import emit, emit_samples  # noqa: E402
+import memberlist  # noqa: E402
+import processes  # noqa: E402
+import production  # noqa: E402
+import switching  # noqa: E402
+import wire  # noqa: E402
 
 SETTLE_SECONDS = 3.0
 LAN_LOSS_SECONDS = 1800
@@ -59,7 +63,7 @@ def crash_samples(cluster: agents.Cluster, repetitions: int) -> list[float]:
         wrong = cluster_accused(others, indices, victim.name)
         if wrong:
             raise processes.GaveUp(f"others than {victim.name} were declared failed: {wrong}")
-        victim.process.kill()
+        victim.process.end()
         victim.start("--join", cluster.agents[0].address)
         processes.wait_until(f"{victim.name} to answer", victim.answers)
         cluster.wait_all_alive()

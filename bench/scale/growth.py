@@ -12,19 +12,24 @@ memberlist-join and serf-rest measure the peers.
 """
 import argparse
 import functools
+import pathlib
 import signal
 import statistics
+import sys
 import time
 from collections.abc import Sequence
 
-import agents
-import command_line
-from command_line import emit
-import memberlist
-import processes
-import production
-import serf
-import wire
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
+
+# Imported only here, for the line above is what lets Python find them.
+import agents  # noqa: E402
+import command_line  # noqa: E402
+from command_line import emit  # noqa: E402
+import memberlist  # noqa: E402
+import processes  # noqa: E402
+import production  # noqa: E402
+import serf  # noqa: E402
+import wire  # noqa: E402
 
 IDLE_SECONDS = 60.0
 UNITS = {"join": "s", "join-services": "s", "join-packets": "packets", "join-bytes": "bytes",

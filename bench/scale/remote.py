@@ -70,7 +70,8 @@ class Program:
 def python(script: str, binary: pathlib.Path, token: str, *arguments: object) -> Program:
     """Runs a script below bench/, with the library that lies beside this rollcall."""
     return Program([sys.executable, "-B", ROOT / "bench" / script, *arguments],
-                   PYTHONPATH=f"{ROOT}/python:{ROOT}/bench/scale", ROLLCALL_TOKEN=token,
+                   PYTHONPATH=f"{ROOT}/python:{ROOT}/bench/scale:{ROOT}/tests/support",
+                   ROLLCALL_TOKEN=token,
                    ROLLCALL_LIBRARY=str(binary.with_name("librollcall.so.1")))
 
 

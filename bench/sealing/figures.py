@@ -24,7 +24,7 @@ import time
 from collections.abc import Callable, Sequence
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "bench" / "scale"), str(ROOT / "bench" / "agreement")]
+sys.path[:0] = [str(ROOT / one) for one in ("bench/scale", "bench/agreement", "tests/support")]
 
 # Imported only here, for the line above is what lets Python find them.
 import agents  # noqa: E402
@@ -107,7 +107,7 @@ def crash(arguments: argparse.Namespace, kinds: Kinds = OPEN_AND_SEALED) -> None
             time.sleep(SETTLE_SECONDS)
             indices = cluster.indices()
             begin = agents.now()
-            victim.process.kill()
+            victim.process.end()
             cluster.wait_listed(others, victim.name, "failed")
             samples.append(cluster.last_seen(others, indices, ["member-failed"], victim.name,
                                              begin))

@@ -10,7 +10,8 @@ import sys
 import time
 from collections.abc import Sequence
 
-from rig import PATIENCE, Program
+from processes import Process
+from rig import PATIENCE
 from targets import Target
 
 TTL_SECONDS = 2
@@ -82,7 +83,7 @@ class Faults:
             time.sleep(seconds / 2)
             target.start()
 
-    def _stop(self, program: Program, how: signal.Signals) -> None:
+    def _stop(self, program: Process, how: signal.Signals) -> None:
         expected = None if program.poll() is not None else -how if how == signal.SIGKILL else 0
         program.send_signal(how)
         try:

@@ -19,7 +19,7 @@ import time
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "bench" / "scale"))
+sys.path[:0] = [str(ROOT / "bench/scale"), str(ROOT / "tests/support")]
 
 # Imported only here, for the line above is what lets Python find them.
 import agents  # noqa: E402
@@ -75,7 +75,7 @@ def lives(arguments: argparse.Namespace) -> Iterator[tuple[float, float]]:
                 server.signal(signal.SIGKILL)
                 yield start, last_change(cluster, indices, 0) - begin
             finally:
-                server.kill()
+                server.end()
 
 
 def killed(arguments: argparse.Namespace) -> None:

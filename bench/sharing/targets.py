@@ -10,7 +10,8 @@ from collections.abc import Iterator
 
 import cable
 from fleet import launch
-from rig import Machine, Program, Rig, eventually
+from processes import Process
+from rig import Machine, Rig, eventually
 
 _gids = itertools.count(20_000)
 
@@ -34,7 +35,7 @@ def create_firewall() -> None:
 
 
 class Target(abc.ABC):
-    program: Program
+    program: Process
 
     @abc.abstractmethod
     def start(self) -> None:

@@ -14,10 +14,16 @@ import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "support"))
+
+from agent_process import AgentProcess  # noqa: E402
+from processes import Process  # noqa: E402
+
 NODE = "ip-172-31-20-101"
 DIFFERENCES = (HERE / "../../docs/consul.md").read_text().split("## Differences")[1]
 TABLE = dict(re.findall(r"^\| `([a-z-]+)` \|(.*)$", DIFFERENCES, re.M))
@@ -138,18 +144,17 @@ def main(rollcall, consul):
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     pages = http.server.ThreadingHTTPServer(("127.0.0.1", 8080), Pages)
     threading.Thread(target=pages.serve_forever, daemon=True).start()
-    commands = [
-        [consul, "agent", "-dev", "-node", NODE, "-hcl", "disable_update_check=true"],
-        [rollcall, "agent", "--name", NODE, "--cluster", "dc1", "--is-introducer",
-         "--bind", "127.0.0.1", "--consul-api", "127.0.0.1:9500", "--dns", "127.0.0.1:9600",
-         "--dns-domain", "consul", "--log-level", "error"]]
-    with contextlib.ExitStack() as stack:
-        for command in commands:
-            agent = stack.enter_context(subprocess.Popen(command, stdout=subprocess.DEVNULL))
-            stack.callback(agent.kill)
+    flags = ["--name", NODE, "--cluster", "dc1", "--is-introducer", "--bind", "127.0.0.1",
+             "--consul-api", "127.0.0.1:9500", "--dns", "127.0.0.1:9600", "--dns-domain", "consul",
+             "--log-level", "error"]
+    peer = [consul, "agent", "-dev", "-node", NODE, "-hcl", "disable_update_check=true"]
+    with (tempfile.TemporaryDirectory() as logs, Process(peer, pathlib.Path(logs, "consul")),
+          AgentProcess(rollcall, flags, pathlib.Path(logs, "rollcall")) as agent):
         servers = [Server(9500), Server(8500)]
-        assert until(lambda: all(one.request("GET", "health/state/any")[1] for one in servers))
-        return compare(*servers)
+        assert until(lambda: all(one.request("GET", "health/state/any")[1] for one in servers)), \
+            agent.said()
+        problem = compare(*servers)
+        return problem and f"{problem}\n{agent.said()}"
 
 
 if __name__ == "__main__":

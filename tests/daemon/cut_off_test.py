@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """An agent that may be cut off gives what it has, but never says that there is nothing."""
 import contextlib
-import http.client
 import signal
 import unittest
 
+from agent_process import AgentProcess, Api
 from dns_query import A, AAAA, NO_ERROR, NXDOMAIN, SERVFAIL, ask_dns
-from rig import PATIENCE, PROGRAM, Machine, Program, Rig, eventually, new_host
+from rig import PATIENCE, Machine, Rig, eventually, new_host
 
 import rollcall
 
@@ -19,10 +19,8 @@ def dns(host: str, name: str, kind: int = A) -> tuple[int, int]:
 
 def status_of(address: str, path: str) -> int:
     """0 if nobody listens."""
-    with (contextlib.suppress(ConnectionError),
-          contextlib.closing(http.client.HTTPConnection(address, timeout=PATIENCE)) as agent):
-        agent.request("GET", path)
-        return agent.getresponse().status
+    with contextlib.suppress(ConnectionError), Api(address).open("GET", path) as response:
+        return response.status
     return 0
 
 
@@ -33,9 +31,7 @@ class WithLog(unittest.TestCase):
 
     def restart_with_dns_and_consul(self, machine: Machine) -> None:
         machine.stop()
-        machine.agent = self.rig.run(
-            PROGRAM, "agent", "--config", machine.directory / "rollcall.yaml",
-            "--dns", f"{machine.host}:19453", "--consul-api", f"{machine.host}:19485")
+        machine.start("--dns", f"{machine.host}:19453", "--consul-api", f"{machine.host}:19485")
 
     def consul(self, path: str) -> int:
         return status_of(f"{self.first.host}:19485", f"/v1/{path}?token={self.rig.token}")
@@ -114,10 +110,10 @@ class WithoutLog(unittest.TestCase):
     def setUp(self) -> None:
         self.rig = self.enterContext(Rig())
 
-    def start(self, host: str, *flags: str) -> Program:
-        agent = self.rig.run(PROGRAM, "agent", "--name", host, "--bind", f"{host}:19420",
-                             "--http", f"{host}:19480", "--dns", f"{host}:19453", *flags)
-        eventually(lambda: status_of(f"{host}:19480", "/healthz"), agent.said)
+    def start(self, host: str, *flags: str) -> AgentProcess:
+        agent = self.rig.agent("--name", host, "--bind", f"{host}:19420", "--http", f"{host}:19480",
+                               "--dns", f"{host}:19453", *flags)
+        Api(f"{host}:19480").await_ready(agent, "/healthz")
         return agent
 
     def test_an_agent_doubts_only_once_it_has_lost_a_majority(self) -> None:

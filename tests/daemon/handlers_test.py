@@ -7,7 +7,7 @@ import signal
 import subprocess
 import unittest
 
-from rig import PROGRAM, Machine, Rig, eventually
+from rig import Machine, Rig, eventually
 
 
 class Case(unittest.TestCase):
@@ -24,8 +24,7 @@ class Case(unittest.TestCase):
 
     def restart_with(self, *flags):
         self.proxy.stop(signal.SIGUSR2)
-        self.proxy.agent = self.rig.run(PROGRAM, "agent", "--config", self.config, *flags,
-                                        SERF_EVENT="inherited")
+        self.proxy.start(*flags, SERF_EVENT="inherited")
         self.proxy.client()
 
     def reload(self, **settings):

@@ -23,8 +23,8 @@ class HostTls(unittest.TestCase):
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-noenc", "-subj", "/CN=a",
                         "-addext", f"subjectAltName=IP:{host}", "-out", certificate,
                         "-keyout", key], check=True, capture_output=True)
-        agent = rig.run(PROGRAM, "agent", "--bind", f"{host}:19420", "--http", f"{host}:19480",
-                        "--http-cert-file", certificate, "--http-key-file", key)
+        agent = rig.agent("--bind", f"{host}:19420", "--http", f"{host}:19480",
+                          "--http-cert-file", certificate, "--http-key-file", key)
         agent.says("agent started")
 
         for bundle, status in (("/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", 0),

@@ -17,7 +17,8 @@ import sys
 import unittest
 
 import rollcall
-from rig import PATIENCE, PROGRAM, Program, Rig, eventually
+from agent_process import AgentProcess
+from rig import PATIENCE, PROGRAM, Rig, eventually
 
 LAN = "10.77.0.1"
 ADVICE = "beyond loopback.*'rollcall init'.*--insecure"
@@ -43,13 +44,13 @@ class Case(unittest.TestCase):
 
     def agent(self, *flags: object, host: str = "127.0.0.1", name: str = "") -> "Agent":
         port, api = next(_ports), next(_ports)
-        program = self.rig.run(PROGRAM, "agent", "--name", name or f"db{port}",
-                               "--bind", f":{port}", "--http", f"{host}:{api}", *flags)
+        program = self.rig.agent("--name", name or f"db{port}",
+                                 "--bind", f":{port}", "--http", f"{host}:{api}", *flags)
         return Agent(self, program, port, api)
 
 
 class Agent:
-    def __init__(self, case: Case, program: Program, port: int, api: int) -> None:
+    def __init__(self, case: Case, program: AgentProcess, port: int, api: int) -> None:
         self.case, self.program, self.port, self.api = case, program, port, api
         eventually(lambda: "agent started" in program.said() or program.poll() is not None)
         case.assertIsNone(program.poll(), program.said())
@@ -71,7 +72,7 @@ def is_reached(host: str, port: int) -> bool:
 
 class WithoutAKey(Case):
     def test_bare_agents_form_a_cluster_on_loopback(self) -> None:
-        first = self.rig.run(PROGRAM, "agent")
+        first = self.rig.agent()
         first.says("agent started")
         self.agent("--join", "localhost").await_members(2)
 
@@ -153,7 +154,7 @@ class WithoutAKey(Case):
 
         self.assertRegex(self.command("config", "check", config, status=2), ADVICE)
         self.assertRegex(self.command("agent", "--config", config, status=2), ADVICE)
-        self.rig.run(PROGRAM, "agent", "--config", config, "--bind", "127.0.0.1").says("started")
+        self.rig.agent("--config", config, "--bind", "127.0.0.1").says("started")
 
     def test_keys_cannot_be_given_up_without_insecure(self) -> None:
         strict = self.agent("--key-file", self.file(self.key))

@@ -5,7 +5,7 @@ import socket
 import subprocess
 import unittest
 
-from rig import PATIENCE, PROGRAM, Machine, Rig, eventually
+from rig import PATIENCE, Machine, Rig, eventually
 
 
 class ProbesTest(unittest.TestCase):
@@ -58,8 +58,7 @@ class ProbesTest(unittest.TestCase):
             (directory / name).write_text(text)
         mounts = "".join(f"mount --bind {directory / name} /etc/{name} && " for name in files)
         machine.stop()
-        self.rig.run("unshare", "--mount", "sh", "-c", mounts + 'exec "$@"', "sh", PROGRAM, "agent",
-                     "--config", machine.directory / "rollcall.yaml")
+        machine.start(prefix=["unshare", "--mount", "sh", "-c", mounts + 'exec "$@"', "sh"])
         client = machine.client()
 
         def register(name, host):

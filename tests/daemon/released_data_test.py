@@ -5,14 +5,13 @@
 tests/data/write records the files, together with that release's own answers about them.
 """
 import base64
-import contextlib
-import http.client
 import json
 import subprocess
 import tarfile
 import time
 import unittest
 
+from agent_process import Api
 from rig import PATIENCE, PROGRAM, ROOT, Rig, eventually, new_host
 
 NAMES = ("n1", "n2", "n3")
@@ -36,29 +35,10 @@ def without_numbers(answer):
     return [without_numbers(one) for one in answer] if isinstance(answer, list) else answer
 
 
-class Server:
+class Server(Api):
     def __init__(self, port, token=""):
         self.host = new_host()
-        self.http = f"{self.host}:{port}"
-        self.headers = {"Authorization": f"Bearer {token}"} if token else {}
-
-    @contextlib.contextmanager
-    def open(self, method, path, body=None):
-        with contextlib.closing(http.client.HTTPConnection(self.http, timeout=PATIENCE)) as server:
-            server.request(method, path, body and json.dumps(body), self.headers)
-            yield server.getresponse()
-
-    def ask(self, method, path, body=None):
-        with self.open(method, path, body) as response:
-            return response.status, json.load(response)
-
-    def await_answer(self, path, process):
-        def answers():
-            assert process.poll() is None, process.said()
-            with contextlib.suppress(ConnectionError):
-                return self.ask("GET", path)[0] == 200
-
-        eventually(answers, process.said)
+        super().__init__(f"{self.host}:{port}", token)
 
 
 class ReleasedData:
@@ -76,15 +56,15 @@ class ReleasedData:
     def start(self, names, *flags, prefix=()):
         agents = [Server(19480, self.token) for _ in names]
         seeds = [word for one in agents[1:] for word in ("--join", f"{one.host}:19420")]
-        processes = [self.rig.run(
-            *prefix, PROGRAM, "agent", "--cluster", "shop", "--name", name, "--http", agent.http,
+        processes = [self.rig.agent(
+            "--cluster", "shop", "--name", name, "--http", agent.http,
             "--bind", f"{agent.host}:19420", "--key-file", self.files / "cluster.key",
             "--token-file", self.files / "tokens", "--identity-file",
             self.files / f"{name}.identity", "--data-dir", self.files / name, *seeds, *flags,
-            *(f"--config={file}" for file in self.files.glob(f"{name}.yaml")))
+            *(f"--config={file}" for file in self.files.glob(f"{name}.yaml")), prefix=prefix)
             for name, agent in zip(names, agents)]
         for agent, process in zip(agents, processes):
-            agent.await_answer("/readyz?for=serving", process)
+            agent.await_ready(process, "/readyz?for=serving")
         return agents
 
     def an_hour_after_the_recording(self):
@@ -158,11 +138,11 @@ class ReleasedData:
 
     def test_the_log_in_etcd_opens_whole(self):
         etcd = Server(19379)
-        etcd.await_answer("/health", self.rig.run(
+        etcd.await_ready(self.rig.run(
             "etcd", "--data-dir", self.files / "etcd",
             "--listen-client-urls", f"http://{etcd.http}",
             "--advertise-client-urls", f"http://{etcd.http}",
-            "--listen-peer-urls", f"http://{etcd.host}:19380"))
+            "--listen-peer-urls", f"http://{etcd.host}:19380"), "/health")
         keys = json.loads((self.files / "etcd.json").read_text())["kvs"]
         # The writer's key has ended with its lease. Its revision was the term, which only rises.
         writer, = (one for one in keys if "lease" in one)

@@ -9,7 +9,7 @@ import re
 import socket
 import unittest
 
-from rig import PATIENCE, PROGRAM, Rig, eventually
+from rig import PATIENCE, Rig, eventually
 
 WORKERS = [f"ip-10-77-0-{host}-4711-0k3v9x0q2m1zd" for host in (1, 2)]
 
@@ -33,9 +33,8 @@ class Neighbours(unittest.TestCase):
 
     def test_a_full_agent_keeps_holders_answers_probes_and_warns(self):
         self.machine.stop()
-        agent = self.machine.agent = self.rig.run(
-            "prlimit", "--nofile=256", PROGRAM, "agent", "--config",
-            self.machine.directory / "rollcall.yaml")
+        self.machine.start(prefix=["prlimit", "--nofile=256"])
+        agent = self.machine.agent
         self.machine.client()
         member = "/v1/groups/backup/members/db1"
         self.assertEqual(self.machine.ask("PUT", member, {"ttl": "1h"})[0], 200)

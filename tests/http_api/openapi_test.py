@@ -355,8 +355,8 @@ class OpenApi(unittest.TestCase):
 
     def use_a_new_cluster(self):
         host = new_host()
-        agent = self.rig.run(PROGRAM, "agent", "--bind", f"{host}:19420", "--http", f"{host}:19480",
-                             "--data-dir", self.rig.directory / "new", "--begin-after", "0s")
+        agent = self.rig.agent("--bind", f"{host}:19420", "--http", f"{host}:19480",
+                               "--data-dir", self.rig.directory / "new", "--begin-after", "0s")
         agent.says("19480")
         self.ask("POST", "/v1/bootstrap", address=f"{host}:19480")
         self.ask("POST", "/v1/leave", address=f"{host}:19480")

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import unittest
 
-from rig import PROGRAM, Rig, eventually
+from rig import Rig, eventually
 from teams_test import Team
 
 
@@ -78,9 +78,7 @@ class Metrics(TokenCase):
 
     def test_blocking_queries_count_as_streams_and_the_refused_ones_as_overload(self):
         self.machine.stop()
-        self.machine.agent = self.machine.rig.run(  # room for 48 blocking queries
-            "prlimit", "--nofile=256", PROGRAM, "agent", "--config",
-            self.machine.directory / "rollcall.yaml")
+        self.machine.start(prefix=["prlimit", "--nofile=256"])  # room for 48 blocking queries
         self.machine.client()
         path = "GET /v1/health/service/billing"
         index = self.billing.send(path, port=19500).getresponse().headers["X-Consul-Index"]

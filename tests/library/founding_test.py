@@ -27,9 +27,9 @@ class Founding(unittest.TestCase):
 
     def agent(self, *flags):
         host = new_host()
-        self.rig.run(PROGRAM, "agent", "--name", f"db-{host}", "--bind", f"{host}:19420",
-                     "--http", f"{host}:19480", "--data-dir", self.rig.directory / host,
-                     *flags).says("19480")
+        self.rig.agent("--name", f"db-{host}", "--bind", f"{host}:19420",
+                       "--http", f"{host}:19480", "--data-dir", self.rig.directory / host,
+                       *flags).says("19480")
         return f"{host}:19480"
 
     def test_the_command_founds_once(self):
@@ -80,9 +80,9 @@ class Founding(unittest.TestCase):
     def test_a_client_waits_for_an_agent_that_is_starting(self):
         host = new_host()
         client = self.enterContext(rollcall.Client(f"{host}:19480", timeout=PATIENCE))
-        self.rig.run(PROGRAM, "agent", "--name", "db1", "--bind", f"{host}:19420",
-                     "--http", f"{host}:19480", "--begin-after", "0s",
-                     "--data-dir", self.rig.directory / host)
+        self.rig.agent("--name", "db1", "--bind", f"{host}:19420",
+                       "--http", f"{host}:19480", "--begin-after", "0s",
+                       "--data-dir", self.rig.directory / host)
         client.bootstrap()
         self.assertRaises(rollcall.NotAllowed, client.bootstrap)
 

@@ -53,10 +53,11 @@ class Cell:
         self._name, self._history = name, history
         engine, fault, role = name.split("/")
         self._fault, victim = lasting_faults.ALL[fault], VICTIMS[role]
-        agent = [PROGRAM, "agent", "--key-file", str(prepare(place)),
+        flags = ["--key-file", str(prepare(place)),
                  "--join", ",".join(list(ADDRESSES.values())[:healing.VOTERS])]
-        hosts = {host: Host(place / host, address, agent, worker_command(host, victim, history),
-                            history) for host, address in ADDRESSES.items()}
+        hosts = {host: Host(place / host, address, PROGRAM, flags,
+                            worker_command(host, victim, history), history)
+                 for host, address in ADDRESSES.items()}
         self._hosts, self._leader = list(hosts.values()), hosts[LEADER]
         self._scene = lasting_faults.Scene(
             engines.ALL[engine](self._hosts), hosts[victim],

@@ -9,8 +9,9 @@ import time
 from typing import Any, Literal
 
 import rollcall
+from agent_process import CONNECTION_ERRORS
 from history import REGISTERS, LogId, PythonView, Read, View, Write
-from host import CONNECTION_ERRORS, NOT_SENT, Host
+from host import NOT_SENT, Host
 from loops import Loops
 from rig import PATIENCE
 
@@ -86,7 +87,7 @@ class Clients:
 
     def _watch_over_http(self, group: str) -> None:
         path = f"/v1/groups/{group}/watch?since={self.http_views[group]}"
-        with contextlib.suppress(*CONNECTION_ERRORS), self.host.request("GET", path) as stream:
+        with contextlib.suppress(*CONNECTION_ERRORS), self.host.api().open("GET", path) as stream:
             event: dict[str, str] = {}
             for line in stream:
                 if line != b"\n":

@@ -12,7 +12,8 @@ from typing import Any
 import clients
 import faults
 import healing
-from host import CONNECTION_ERRORS, HTTP, Daemon, Host, stop
+from agent_process import CONNECTION_ERRORS
+from host import HTTP, Daemon, Host, stop
 from machines import run
 from network import Network
 from rig import PROGRAM
@@ -157,7 +158,7 @@ class Etcd:
     def _call(host: Host, method: str, body: object) -> dict[str, Any]:
         """The answer, which is empty after an error."""
         with contextlib.suppress(*CONNECTION_ERRORS):
-            with host.request("POST", f"/v3/{method}", body, port=ETCD_PORT) as response:
+            with host.api(ETCD_PORT).open("POST", f"/v3/{method}", body) as response:
                 if response.status == 200:
                     return dict(json.load(response))
         return {}

@@ -1,26 +1,25 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """A machine with its own network and disk, an agent, and a program that takes leases."""
-import contextlib
-import http.client
-import json
+import functools
 import pathlib
 import signal
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable
 from typing import Any
 
+from agent_process import CONNECTION_ERRORS, AgentProcess, Api
 from disk import Disk
 from history import Exit, History
 from machines import run
 from network import Network, create_bridge
-from rig import PATIENCE, PROGRAM, Program
+from processes import Process
+from rig import PATIENCE, PROGRAM
 
 HTTP_PORT = 7480
 HTTP = f"127.0.0.1:{HTTP_PORT}"
 REQUEST_SECONDS_MAX = 8
-CONNECTION_ERRORS = (OSError, http.client.HTTPException)
 # These stand in for the status of a request without a response.
 NOT_SENT, NO_ANSWER = -1, 0
 
@@ -38,8 +37,10 @@ def prepare(place: pathlib.Path) -> pathlib.Path:
 class Daemon:
     """A program that can be started again, and whose exits go into the history."""
 
-    def __init__(self, name: str, words: list[str], network: Network, history: History) -> None:
+    def __init__(self, name: str, words: list[str], network: Network, history: History,
+                 launch: Callable[..., Process] = Process) -> None:
         self.name, self.words, self._network, self._history = name, words, network, history
+        self._launch = launch
         self.has_started = False
         self._expected: int | None = None
 
@@ -47,7 +48,7 @@ class Daemon:
         log = self._history.path.with_name(f"{self.name}.log")
         self._expected = None
         with self._network.entered():
-            self._process = Program(self.words, log, {})
+            self._process = self._launch(self.words, log, is_detached=True)
         self.has_started = True
 
     @property
@@ -79,7 +80,7 @@ def stop(daemons: list[Daemon], how: signal.Signals) -> None:
 
 
 class Host:
-    def __init__(self, place: pathlib.Path, address: str, agent_command: list[str],
+    def __init__(self, place: pathlib.Path, address: str, program: str, flags: list[str],
                  holder_command: list[str], history: History) -> None:
         self.name, self.history = place.name, history
         self.network = Network(self.name, address)
@@ -87,30 +88,22 @@ class Host:
         self.socket = place.with_suffix(".sock")
         # The version of its service that the agent last acknowledged, or 0.
         self.service_version = 0
-        agent = [*agent_command, "--name", self.name, "--bind", f"{address}:7420",
+        flags = [*flags, "--name", self.name, "--bind", f"{address}:7420",
                  "--http", f"0.0.0.0:{HTTP_PORT}", "--data-dir", str(place / "data")]
-        self.agent = Daemon(f"{self.name}-agent", agent, self.network, history)
+        self.agent = Daemon(f"{self.name}-agent", flags, self.network, history,
+                            functools.partial(AgentProcess, program))
         self.holder = Daemon(f"{self.name}-holder", holder_command, self.network, history)
         self.daemons = [self.agent, self.holder]
 
     def __repr__(self) -> str:
         return self.name
 
-    @contextlib.contextmanager
-    def request(self, method: str, path: str, body: object = None, port: int = HTTP_PORT,
-                timeout: float = REQUEST_SECONDS_MAX) -> Iterator[http.client.HTTPResponse]:
-        agent = http.client.HTTPConnection("127.0.0.1", port, timeout=timeout)
-        with contextlib.closing(agent):
-            with self.network.entered():
-                agent.connect()
-            agent.request(method, path, None if body is None else json.dumps(body).encode())
-            with agent.getresponse() as response:
-                yield response
+    def api(self, port: int = HTTP_PORT) -> Api:
+        return Api(f"127.0.0.1:{port}", timeout=REQUEST_SECONDS_MAX, network=self.network.entered)
 
     def ask(self, method: str, path: str, body: object = None) -> tuple[int, Any]:
         try:
-            with self.request(method, path, body) as response:
-                status, answer = response.status, json.load(response)
+            status, answer = self.api().ask(method, path, body)
         except ConnectionRefusedError:
             return NOT_SENT, {}
         except CONNECTION_ERRORS:

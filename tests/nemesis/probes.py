@@ -6,8 +6,9 @@ import socket
 import subprocess
 import time
 
+from agent_process import CONNECTION_ERRORS
 from disk import BLOCK_BYTES, Disk
-from host import CONNECTION_ERRORS, Daemon, Host
+from host import Daemon, Host
 from network import Network
 
 # The bridge delivers a packet while it is being sent, so a busy machine needs no more than this.
@@ -40,7 +41,7 @@ def connects(client: Network, server: Network) -> bool:
 
 def accepts_requests(host: Host) -> bool:
     try:
-        with host.request("GET", "/healthz", timeout=ANSWER_SECONDS_MAX):
+        with host.api().open("GET", "/healthz", timeout=ANSWER_SECONDS_MAX):
             return True
     except CONNECTION_ERRORS:
         return False

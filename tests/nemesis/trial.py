@@ -43,11 +43,11 @@ class Trial:
         flags = ["--transport", transport, "--voter-replace-after", self._draw.choice(["3s", "8s"])]
         self._note(f"seed {seed}: {' '.join(flags)}")
         flags += ["--key-file", str(key), "--join", ",".join(ADDRESSES[:healing.VOTERS])]
-        command = [program_for(transport), "agent", *flags]
+        program = program_for(transport)
         holder = [sys.executable, str(pathlib.Path(__file__).with_name("holder.py")), HTTP,
                   str(history.path)]
-        self._hosts = [Host(place / f"db{number}", address, command, [*holder, f"db{number}"],
-                            history)
+        self._hosts = [Host(place / f"db{number}", address, program, flags,
+                            [*holder, f"db{number}"], history)
                        for number, address in enumerate(ADDRESSES, 1)]
         for host in self._hosts:
             host.agent.words += ["--http-socket", str(host.socket)]

@@ -2,20 +2,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """An encrypted cluster that `rollcall init` makes, and programs that use it."""
 import contextlib
-import http.client
 import itertools
-import json
 import os
 import pathlib
 import re
 import signal
 import subprocess
 import tempfile
-import time
-from collections.abc import Callable
-from typing import Any, Literal, TypeVar
+from collections.abc import Callable, Sequence
+from typing import Literal, TypeVar
 
 import rollcall
+from agent_process import AgentProcess, Api
+from processes import Process, wait_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ["ROLLCALL_LIBRARY"]).parent
@@ -26,11 +25,7 @@ _hosts = itertools.count(1)
 
 
 def eventually(look: Callable[[], T | None], tell: Callable[[], object] = str) -> T:
-    end = time.monotonic() + PATIENCE
-    while not (found := look()):
-        assert time.monotonic() < end, f"waited in vain: {tell()}"
-        time.sleep(0.01)
-    return found
+    return wait_until(tell, look, 0.01, PATIENCE)
 
 
 def new_host() -> str:
@@ -38,50 +33,38 @@ def new_host() -> str:
     return f"127.{1 + os.getpid() // 256 % 254}.{os.getpid() % 256}.{next(_hosts)}"
 
 
-class Program(subprocess.Popen[bytes]):
-    """In a process group of its own."""
+class Program(Process):
+    """A user's program, which may be told things through its input."""
 
-    def __init__(self, words: list[str], log: pathlib.Path, variables: dict[str, str]) -> None:
-        self.log = log
-        with log.open("ab") as out:
-            super().__init__(words, stdin=subprocess.PIPE, stdout=out, stderr=out,
-                             env=os.environ | variables, start_new_session=True)
-
-    def said(self) -> str:
-        return self.log.read_text()
-
-    def says(self, pattern: str) -> re.Match[str]:
-        return eventually(lambda: re.search(pattern, self.said()), self.said)
+    def __init__(self, words: Sequence[object], log: pathlib.Path,
+                 variables: dict[str, str]) -> None:
+        super().__init__(words, log, variables, is_detached=True)
 
     def token(self) -> int:
         return int(self.says(r"token (\d+)\n")[1])
 
-    def end(self) -> None:
-        if self.returncode is None:
-            os.killpg(self.pid, signal.SIGKILL)
-        self.communicate()
 
-
-class Machine:
+class Machine(Api):
     def __init__(self, rig: "Rig", first: "Machine | None") -> None:
         self.rig, self.host = rig, new_host()
         self.name = f"ip-{self.host.replace('.', '-')}.eu-central-1.compute.internal"
-        self.bind, self.http = f"{self.host}:19420", f"{self.host}:19480"
+        super().__init__(f"{self.host}:19480", rig.token, PATIENCE)
+        self.bind = f"{self.host}:19420"
         self.directory = rig.directory / self.name
         self.key: pathlib.Path = self.directory / "cluster.key"
         joining = ["--join", first.bind, "--key-file", str(first.key)] if first else []
         init = rig.run(PROGRAM, "init", "--dir", self.directory, "--name", self.name, "--data-dir",
                        self.directory / "data", "--bind", self.bind, "--http", self.http, *joining)
         assert init.wait() == 0, init.said()
-        self.token = rig.token
         self.socket = rig.directory / f"{self.host}.sock"
         with (self.directory / "tokens").open("a") as tokens:
             print(rig.token_line, file=tokens)
         self.start(*([] if first or rig.is_lasting else ["--is-introducer"]))
 
-    def start(self, *flags: str) -> None:
-        self.agent = self.rig.run(PROGRAM, "agent", "--config", self.directory / "rollcall.yaml",
-                                  "--http-socket", self.socket, *flags)
+    def start(self, *flags: object, prefix: Sequence[object] = (), **variables: str) -> None:
+        self.agent: Process = self.rig.agent(
+            "--config", self.directory / "rollcall.yaml", "--http-socket", self.socket, *flags,
+            prefix=prefix, **variables)
 
     def stop(self, how: int = signal.SIGTERM) -> None:
         self.agent.send_signal(how)
@@ -100,13 +83,6 @@ class Machine:
         client = rollcall.Client(self.http, token=self.token, timeout=PATIENCE)
         client.wait_until_ready(PATIENCE)
         return self.rig.enter_context(client)
-
-    def ask(self, method: str, path: str, body: object = None) -> tuple[int, Any]:
-        with contextlib.closing(http.client.HTTPConnection(self.http, timeout=PATIENCE)) as agent:
-            agent.request(method, path, None if body is None else json.dumps(body),
-                          {"Authorization": f"Bearer {self.token}"})
-            response = agent.getresponse()
-            return response.status, json.load(response)
 
     def ids(self, group: str) -> list[str]:
         status, answer = self.ask("GET", f"/v1/groups/{group}?consistency=linearizable&timeout=50s")
@@ -132,10 +108,15 @@ class Rig(contextlib.ExitStack):
         return False
 
     def run(self, *words: object, **variables: str) -> Program:
-        log = self.directory / f"{next(self._logs)}.log"
-        program = Program([str(word) for word in words], log, variables)
-        self.callback(program.end)
-        return program
+        return self.enter_context(Program(words, self._new_log(), variables))
+
+    def agent(self, *flags: object, prefix: Sequence[object] = (),
+              **variables: str) -> AgentProcess:
+        return self.enter_context(AgentProcess(PROGRAM, flags, self._new_log(), variables,
+                                               prefix=prefix, is_detached=True))
+
+    def _new_log(self) -> pathlib.Path:
+        return self.directory / f"{next(self._logs)}.log"
 
     def cluster(self, size: int) -> list[Machine]:
         first = Machine(self, None)

@@ -48,7 +48,7 @@ class Failures:
 
     def _read(self, observer: Agent, problems: list[str]) -> set[tuple[str, str]]:
         """Its new events about members, as type and name. Each failure in them is a problem."""
-        last = self._read_until.get(observer.process.id, 0)
+        last = self._read_until.get(observer.process.pid, 0)
         if last == 0:
             # A process's indexes start from the clock, so only the agent knows its first one.
             oldest = observer.request("GET", "/v1/events?since=0&follow=false")
@@ -61,7 +61,7 @@ class Failures:
             last = event["index"]
             if event["type"].startswith("member-"):
                 found.add((event["type"], event["member"]["name"]))
-        self._read_until[observer.process.id] = last
+        self._read_until[observer.process.pid] = last
         excused = self._killed.name if self._killed else ""
         problems += [f"{observer.name} declared {name} failed"
                      for kind, name in found if kind == "member-failed" and name != excused]

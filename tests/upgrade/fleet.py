@@ -1,7 +1,6 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """Five encrypted agents with data directories on loopback, and their etcd server, if any."""
-import http.client
 import itertools
 import pathlib
 import signal
@@ -10,6 +9,7 @@ from collections.abc import Callable, Iterator
 
 import processes
 import released
+from agent_process import CONNECTION_ERRORS
 from agents import LOOPBACK, Agent, Json
 
 ENGINES = ("raft", "etcd")
@@ -18,7 +18,7 @@ VOTERS = 3
 # Below the ports of outgoing connections, one of which could take a stopped member's.
 PORT_FIRST = 19000
 TIMEOUT_SECONDS = 60.0
-REQUEST_ERRORS = (OSError, http.client.HTTPException, processes.GaveUp)
+REQUEST_ERRORS = (*CONNECTION_ERRORS, processes.GaveUp)
 
 
 def free_ports() -> Iterator[int]:
@@ -34,14 +34,6 @@ def free_ports() -> Iterator[int]:
 
 def wait_until(what: str, condition: Callable[[], bool]) -> None:
     processes.wait_until(what, condition, step=0.1, patience=TIMEOUT_SECONDS)
-
-
-def is_ready(member: Agent) -> bool:
-    member.process.check()
-    try:
-        return bool(member.request("GET", "/readyz")["status"] == "ready")
-    except REQUEST_ERRORS:
-        return False
 
 
 def read_group(member: Agent, group: str) -> dict[str, Json]:
@@ -106,7 +98,7 @@ class Fleet:
     def await_whole(self) -> None:
         alive = {member.name: "alive" for member in self.members}
         for member in self.members:
-            wait_until(f"{member.name} to be ready", lambda: is_ready(member))
+            member.await_ready(member.process)
             wait_until(f"{member.name} to list all as alive", lambda: member.states() == alive)
             if self.engine == "raft":
                 wait_until(f"{member.name} to know {VOTERS} voters", lambda: VOTERS == len(
@@ -118,4 +110,4 @@ class Fleet:
     def end(self) -> None:
         processes.kill_all([member.process for member in self.members if member.has_started])
         if self._etcd:
-            self._etcd.kill()
+            self._etcd.end()

@@ -72,7 +72,7 @@ class Upgrade:
         self._failures.check()
         victim = self._members[-1]
         say(f"killing {victim.name}, which must be reported")
-        victim.process.kill()
+        victim.process.end()
         self._failures.check_crash(victim, SOAK_SECONDS)
 
     def summary(self) -> str:

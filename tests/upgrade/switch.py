@@ -44,7 +44,7 @@ class Switch:
             time.sleep(0.02)
             if version_at(leader) != PREVIOUS_VERSION:
                 self._problems.append("the switch was over before the leader was killed")
-            leader.process.kill()
+            leader.process.end()
         finally:
             for process in frozen:
                 process.signal(signal.SIGCONT)
