@@ -117,11 +117,11 @@ function(rollcall_test_program name)
   endforeach()
 endfunction()
 
-# rollcall_test_folder(FOLDER …): all of tests/FOLDER as one rollcall_test_program.
+# rollcall_test_folder(FOLDER …): all of tests/FOLDER as one program, whose LABEL is FOLDER unless one is given.
 function(rollcall_test_folder folder)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/${folder}/*.cpp")
   list(FILTER sources EXCLUDE REGEX "/known_bad/")
-  rollcall_test_program(rollcall_${folder}_tests SOURCES ${sources} ${ARGN})
+  rollcall_test_program(rollcall_${folder}_tests LABEL ${folder} SOURCES ${sources} ${ARGN})
 endfunction()
 
 if(ROLLCALL_TESTS)
@@ -146,7 +146,7 @@ if(ROLLCALL_TESTS)
   endforeach()
   rollcall_test_folder(gossip_scripts LABEL scenario SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX}
                        SHARDS 1 SANITIZERS asan LINKS rollcall_sim)
-  rollcall_test_folder(simulation LABEL simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
+  rollcall_test_folder(simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
                        SANITIZERS asan LINKS rollcall_lab rollcall_lease_server)
   rollcall_link_first(rollcall_simulation_tests base wire gossip registry consensus member sim lab)
 endif()

@@ -5,7 +5,6 @@
 The variable ETCD names another program than the one on the PATH.
 """
 import http.client
-import json
 import os
 import pathlib
 import shutil
@@ -13,6 +12,7 @@ import tempfile
 from typing import Self
 
 import processes
+from agent_process import Api
 
 LOOPBACK = "127.0.0.1"
 PROGRAM = os.environ.get("ETCD", "etcd")
@@ -46,10 +46,8 @@ class Cluster:
         """The client port of the process that leads; None while nobody does."""
         for port in self.client_ports:
             try:
-                connection = http.client.HTTPConnection(LOOPBACK, port, timeout=2.0)
-                connection.request("POST", "/v3/maintenance/status", "{}")
-                status = json.loads(connection.getresponse().read())
-                connection.close()
+                _, status = Api(f"{LOOPBACK}:{port}", timeout=2.0).ask(
+                    "POST", "/v3/maintenance/status", {})
             except (OSError, ValueError, http.client.HTTPException):
                 continue
             if status.get("leader") and status["leader"] == status["header"]["member_id"]:

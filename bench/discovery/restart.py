@@ -8,7 +8,6 @@ has an instance at each of three agents, "single" at one. Stopping with SIGTERM 
 import argparse
 import collections
 import contextlib
-import http.client
 import pathlib
 import signal
 import socket
@@ -20,6 +19,7 @@ from collections.abc import Callable
 import agents
 from command_line import emit
 import processes
+from agent_process import Api
 
 UPSTREAMS = pathlib.Path(__file__).resolve().parents[2] / "examples/nginx/upstreams.py"
 NAMES = ("web", "single")
@@ -49,12 +49,7 @@ def haproxy(directory: pathlib.Path) -> list[str]:
 
 
 def is_served(port: int, path: str = "/") -> bool:
-    with contextlib.closing(http.client.HTTPConnection(agents.LOOPBACK, port, timeout=5)) as client:
-        try:
-            client.request("GET", path)
-            return client.getresponse().status == 200
-        except (OSError, http.client.HTTPException):
-            return False
+    return Api(f"{agents.LOOPBACK}:{port}", timeout=5).serves(path)
 
 
 def is_not_denied(port: int) -> bool:

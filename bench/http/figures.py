@@ -37,6 +37,7 @@ import agents  # noqa: E402
 import command_line  # noqa: E402
 from command_line import emit  # noqa: E402
 import processes  # noqa: E402
+from agent_process import Api  # noqa: E402
 
 WRK_SECONDS = 3
 READERS = 1000
@@ -78,12 +79,8 @@ def nginx(directory: pathlib.Path, body: bytes, port: int) -> processes.Process:
 
 
 def answer_of(port: int, path: str) -> bytes:
-    connection = http.client.HTTPConnection(agents.LOOPBACK, port, timeout=30)
-    try:
-        connection.request("GET", path)
-        return connection.getresponse().read()
-    finally:
-        connection.close()
+    with Api(f"{agents.LOOPBACK}:{port}", timeout=30).open("GET", path) as response:
+        return response.read()
 
 
 def members(arguments: argparse.Namespace) -> None:

@@ -32,6 +32,7 @@ import loads
 import remote
 import use
 from option import Option
+from agent_process import Api
 from processes import GaveUp, wait_until
 from results import emit
 
@@ -52,11 +53,7 @@ UNANSWERED = (OSError, http.client.HTTPException, GaveUp)
 
 def is_healthy(agent: agents.Agent) -> bool:
     begin = time.monotonic()
-    with contextlib.closing(http.client.HTTPConnection(agent.http_address, timeout=1)) as probe:
-        with contextlib.suppress(*UNANSWERED):
-            probe.request("GET", "/healthz")
-            return probe.getresponse().status == 200 and time.monotonic() - begin < 1
-    return False
+    return Api(agent.http_address, timeout=1).serves("/healthz") and time.monotonic() - begin < 1
 
 
 def observe(agent: agents.Agent, end: float) -> tuple[list[bool], int]:

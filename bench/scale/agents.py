@@ -68,7 +68,7 @@ class Agent(Api):
 
     def answers(self) -> bool:
         self.process.check()
-        return self.serves("/v1/status")
+        return self.serves("/v1/status", timeout=2.0)
 
     def states(self) -> dict[str, str]:
         """name -> state, of all that this agent lists."""

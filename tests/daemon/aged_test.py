@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """Real agents with large groups, many locks and a long history."""
-import contextlib
-import http.client
 import json
 import pathlib
 import re
@@ -10,7 +8,7 @@ import signal
 import unittest
 
 import writers
-from rig import PATIENCE, Rig, eventually
+from rig import Rig, eventually
 
 
 def peak_megabytes(machine):
@@ -32,11 +30,7 @@ class AgedTest(unittest.TestCase):
 
     def watch(self, machine, query):
         """The data of each event."""
-        agent = http.client.HTTPConnection(machine.http, timeout=PATIENCE)
-        self.enterContext(contextlib.closing(agent))
-        agent.request("GET", f"/v1/groups/web/watch{query}", None,
-                      {"Authorization": f"Bearer {machine.token}"})
-        stream = agent.getresponse()
+        stream = self.enterContext(machine.open("GET", f"/v1/groups/web/watch{query}"))
         self.assertEqual(stream.status, 200)
         return (json.loads(line[5:]) for line in stream if line.startswith(b"data:"))
 

@@ -4,8 +4,6 @@
 
 The tests run in a network namespace, where LAN is an address of this host beyond loopback.
 """
-import contextlib
-import http.client
 import itertools
 import json
 import os
@@ -17,7 +15,7 @@ import sys
 import unittest
 
 import rollcall
-from agent_process import AgentProcess
+from agent_process import AgentProcess, Api
 from rig import PATIENCE, PROGRAM, Rig, eventually
 
 LAN = "10.77.0.1"
@@ -180,10 +178,9 @@ class WithoutTokens(Case):
                            name="member-1")
         found = []
         for port, path in ((agent.api, "/v1/members"), (consul, "/v1/agent/members")):
-            with contextlib.closing(http.client.HTTPConnection(LAN, port, PATIENCE)) as api:
-                api.request("GET", path, headers={"Host": host,
-                                                  "Authorization": f"Bearer {self.rig.token}"})
-                found.append(api.getresponse().status)
+            api = Api(f"{LAN}:{port}", self.rig.token)
+            with api.open("GET", path, headers={"Host": host}) as response:
+                found.append(response.status)
         return found
 
     def test_foreign_names_are_refused(self) -> None:

@@ -1,13 +1,12 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """A healthy service stays in lookups and a drained one stays out, on both APIs and in files."""
-import contextlib
-import http.client
 import json
 import signal
 import socket
 import unittest
 
+from agent_process import Api
 from rig import PATIENCE, Rig, eventually
 
 
@@ -29,11 +28,8 @@ class ServicesTest(unittest.TestCase):
         cls.machine.client()
 
     def consul(self, path, body=None, status=200):
-        agent = http.client.HTTPConnection(self.consul_api, timeout=PATIENCE)
-        with contextlib.closing(agent):
-            agent.request("PUT", f"/v1/agent/{path}", body and json.dumps(body),
-                          {"X-Consul-Token": self.machine.token})
-            response = agent.getresponse()
+        with Api(self.consul_api).open("PUT", f"/v1/agent/{path}", body,
+                                       headers={"X-Consul-Token": self.machine.token}) as response:
             text = response.read().decode()
         self.assertEqual(response.status, status, text)
         return text

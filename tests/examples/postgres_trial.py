@@ -8,7 +8,7 @@ arrive, the workers are replaced one by one, killed and paused. Then no order ma
 and each order outside that shard must have one. A worker that is paused in a transaction must not
 block its successor.
 
-Set PYTHONPATH to python and tests/support, and ROLLCALL_LIBRARY as for the tests there.
+Set PYTHONPATH to python and tests/support, and ROLLCALL_LIBRARY as for examples_test.py.
 The exit code is 1 if a check objected or judged nothing.
 """
 import argparse

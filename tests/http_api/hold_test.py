@@ -323,9 +323,8 @@ class OneAgent(unittest.TestCase):
         return next(one["used"] for one in limits if one["name"] == "watches")
 
     def metrics(self):
-        with contextlib.closing(http.client.HTTPConnection(self.here.http)) as agent:
-            agent.request("GET", "/metrics", headers={"Authorization": f"Bearer {self.rig.token}"})
-            return agent.getresponse().read().decode()
+        with self.here.open("GET", "/metrics") as response:
+            return response.read().decode()
 
     def test_a_hold_outlasts_a_restart_and_is_told_that_its_bell_has_not(self):
         hold = Hold("scheduler")

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Any text names a lock, and stays text wherever the name goes."""
 import contextlib
-import http.client
 import json
 import re
 import socket
@@ -11,6 +10,7 @@ import unittest
 import urllib.parse
 
 import rollcall
+from agent_process import Api
 from dns_query import NO_ERROR, NXDOMAIN, SERVFAIL, ask_dns
 from rig import PATIENCE, PROGRAM, Rig, eventually, new_host
 
@@ -46,9 +46,8 @@ class LockNamesTest(unittest.TestCase):
         return token
 
     def status(self, token, method, path):
-        with contextlib.closing(http.client.HTTPConnection(self.machine.http)) as agent:
-            agent.request(method, path, None, {"Authorization": f"Bearer {token}"})
-            return agent.getresponse().status
+        with Api(self.machine.http, token).open(method, path) as response:
+            return response.status
 
     def resolve(self, name):
         """The code of the answer, and the leader's address."""

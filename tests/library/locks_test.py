@@ -3,9 +3,7 @@
 """Locks, semaphores and memberships, against an encrypted cluster."""
 import asyncio
 import concurrent.futures
-import contextlib
 import gc
-import http.client
 import json
 import os
 import signal
@@ -292,12 +290,8 @@ class LocksTest(unittest.TestCase):
         path = f"/v1/groups/{self.path}"
         for id in "abc":
             self.machine.ask("PUT", f"{path}/members/{id}")
-        stream = http.client.HTTPConnection(self.machine.http, timeout=PATIENCE)
-        self.enterContext(contextlib.closing(stream))
-        stream.request("GET", f"{path}/watch?member=c",
-                       headers={"Authorization": f"Bearer {self.machine.token}"})
-        positions = (json.loads(line[5:]) for line in stream.getresponse()
-                     if line.startswith(b"data:"))
+        stream = self.enterContext(self.machine.open("GET", f"{path}/watch?member=c"))
+        positions = (json.loads(line[5:]) for line in stream if line.startswith(b"data:"))
         self.assertEqual(next(positions), {"view": 3, "incarnation": 3, "leader": "a"})
 
         for id in "ab":

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """A client whose list has agents of two clusters, or whose cluster is restored or founded anew."""
-import contextlib
-import http.client
 import json
 import shutil
 import signal
@@ -11,7 +9,7 @@ import time
 import unittest
 from typing import Any
 
-from rig import PATIENCE, PROGRAM, Machine, Program, Rig, eventually
+from rig import PROGRAM, Machine, Program, Rig, eventually
 
 import rollcall
 
@@ -40,10 +38,7 @@ with rollcall.Client().serving("web", 80, check_port=False, ttl=2):
 
 def ask(machine: Machine, method: str, path: str, cluster: str = "") -> tuple[int, str | None, Any]:
     """The status, the cluster that the answer names, and the body."""
-    headers = {"Authorization": f"Bearer {machine.token}"} | ({HEADER: cluster} if cluster else {})
-    with contextlib.closing(http.client.HTTPConnection(machine.http, timeout=PATIENCE)) as agent:
-        agent.request(method, path, None, headers)
-        answer = agent.getresponse()
+    with machine.open(method, path, headers={HEADER: cluster} if cluster else {}) as answer:
         return answer.status, answer.getheader(HEADER), json.load(answer)
 
 

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """Watches at an agent that hangs, or that has lost the others."""
-import contextlib
-import http.client
 import signal
 import subprocess
 import sys
@@ -25,10 +23,7 @@ class StaleAgent(unittest.TestCase):
         eventually(lambda: self.others[0].ask("DELETE", "/v1/groups/db/members/old")[0] < 500)
 
     def follow(self, path, headers=()):
-        agent = http.client.HTTPConnection(self.first.http, timeout=PATIENCE)
-        self.enterContext(contextlib.closing(agent))
-        agent.request("GET", path, None, dict(headers, Authorization=f"Bearer {self.rig.token}"))
-        return agent.getresponse()
+        return self.enterContext(self.first.open("GET", path, headers=dict(headers)))
 
     def test_a_router_leaves_an_agent_that_hangs(self):
         agents = [one.http for one in (self.first, *self.others)]

@@ -35,9 +35,10 @@ class Api:
         self.headers: dict[str, str] = {}  # of every request
 
     @contextlib.contextmanager
-    def open(self, method: str, path: str, body: object = None,
-             timeout: float | None = None) -> Iterator[http.client.HTTPResponse]:
-        headers = self.headers | ({"Authorization": f"Bearer {self.token}"} if self.token else {})
+    def open(self, method: str, path: str, body: object = None, timeout: float | None = None,
+             headers: Mapping[str, str] | None = None) -> Iterator[http.client.HTTPResponse]:
+        bearer = {"Authorization": f"Bearer {self.token}"} if self.token else {}
+        headers = {**self.headers, **bearer, **(headers or {})}
         server = http.client.HTTPConnection(self.http, timeout=timeout or self._timeout)
         with contextlib.closing(server):
             with self._network():
@@ -58,9 +59,9 @@ class Api:
                 raise GaveUp(f"{self.http}: {method} {path}: {response.status} {response.read()!r}")
             return dict(json.load(response))
 
-    def serves(self, path: str = "/readyz") -> bool:
-        with contextlib.suppress(*CONNECTION_ERRORS), self.open("GET", path) as response:
-            return response.status == 200
+    def serves(self, path: str = "/readyz", timeout: float | None = None) -> bool:
+        with contextlib.suppress(*CONNECTION_ERRORS), self.open("GET", path, None, timeout) as one:
+            return one.status == 200
         return False
 
     def await_ready(self, process: Process, path: str = "/readyz") -> None:

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Clients that write through every member all the time, and a history that must stay readable."""
 import collections
-import contextlib
-import http.client
 import itertools
 import json
 import threading
@@ -75,11 +73,8 @@ class Writes:
             writer.stop()
 
     def check_history(self, member: Agent) -> None:
-        agent = http.client.HTTPConnection(member.http_address, timeout=TIMEOUT_SECONDS)
-        with contextlib.closing(agent):
-            agent.request("GET", f"{AGED_GROUP}/watch?since=1")
-            views = (json.loads(line[5:])["view"] for line in agent.getresponse()
-                     if line.startswith(b"data:"))
+        with member.open("GET", f"{AGED_GROUP}/watch?since=1", timeout=TIMEOUT_SECONDS) as stream:
+            views = (json.loads(line[5:])["view"] for line in stream if line.startswith(b"data:"))
             if any(next(views, None) != view for view in range(2, AGED_VIEWS + 1)):
                 self._problems.append(f"a watch cannot resume from view 1 at {member.name}")
 
