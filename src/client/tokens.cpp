@@ -48,8 +48,7 @@ Token token_of(const std::string& given) {
     }
     token = written_text(std::string(as_text(*bytes)));
     if (token.contains('\0')) {
-      return refuse(given.substr(1) +
-                    " has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
+      return refuse(given.substr(1) + " " + nul_bytes_problem);
     }
   }
   token = token.substr(0, token.find_first_of(" \t\r\n"));

@@ -37,7 +37,7 @@ std::expected<std::string, std::string> read_text(std::istream& stream, std::siz
   }
   text = written_text(std::move(text));
   if (!text.contains('\0')) return text;
-  return std::unexpected("has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
+  return std::unexpected(nul_bytes_problem);
 }
 
 }  // namespace rollcall::documents

@@ -47,9 +47,7 @@ std::expected<std::string, HostsProblem> read_whole(const std::string& path) {
   if (stream.bad()) return unreadable_hosts();
   std::string text = written_text(std::move(bytes));
   if (!text.contains('\0')) return text;
-  return std::unexpected(HostsProblem{
-      .line = 0,
-      .message = "has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8"});
+  return std::unexpected(HostsProblem{.line = 0, .message = nul_bytes_problem});
 }
 
 std::expected<HostPort, std::string> read_host(std::string_view line, const std::string& host) {

@@ -62,7 +62,7 @@ std::expected<std::string, Error> read_secret_file(const std::string& path, cons
   }
   text = written_text(std::move(text));
   if (!text.contains('\0')) return text;
-  return refusal(" has NUL bytes, like UTF-16 without a byte-order mark; save it as UTF-8");
+  return refusal(std::string(" ") + nul_bytes_problem);
 }
 
 }  // namespace
