@@ -42,11 +42,12 @@ ROOMS = {
     "member": {
         "base", "schema", "wire", "gossip", "registry", "consensus", "seal", "member", "rollcall"},
     "lease_server": {
-        "base", "schema", "registry", "consensus", "member", "election", "lease_server", "rollcall"},
+        "base", "schema", "registry", "consensus", "member", "election", "lease_server",
+        "rollcall"},
     "sim": {
         "base", "schema", "wire", "gossip", "registry", "consensus", "seal", "member", "sim",
         "rollcall"},
-    "documents": {"base"},
+    "documents": {"base", "documents"},
     "charts": {"base", "charts"},
     "lab": {"base", "schema", "wire", "gossip", "documents", "charts", "sim", "lab"},
     "runtime": {
