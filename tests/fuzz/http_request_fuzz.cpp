@@ -45,7 +45,7 @@ class Host final : public ConnectionHost {
     connection_->start(nullptr);
   }
 
-  void on_arrival(Connection& connection, const Request&) override { connection.proceed(); }
+  void on_arrival(Connection& connection, Request&) override { connection.proceed(); }
   void on_ready(Connection&) override {}
   [[nodiscard]] std::string_view cluster() const override { return {}; }
   void on_request(Connection& connection, const Request& request) override {
@@ -86,7 +86,7 @@ class Host final : public ConnectionHost {
     ROLLCALL_CHECK(header_bytes <= small_limits.header_bytes_max);
     ROLLCALL_CHECK(hosts <= 1);
     for (const std::string_view bound : {"127.0.0.1:7480", "0.0.0.0:7480"}) {
-      const auto objection = Guard(bound).objection(request, Access::changes);
+      const auto objection = BrowserGuard(bound).objection(request, Access::changes);
       ROLLCALL_CHECK(!objection || objection->status == 403);
     }
   }

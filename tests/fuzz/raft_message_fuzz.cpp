@@ -37,7 +37,7 @@ Raft replica() {
 }
 
 /// What the replica asks of its disk, done.
-void serve_disk(Raft& raft, Effects& asked) {
+void serve_disk(Raft& raft, RaftEffects& asked) {
   constexpr int steps_max = 16;
   for (int step = 0; step < steps_max && !asked.empty(); ++step) {
     const std::vector<Effect> effects = std::exchange(asked.list(), {});
@@ -53,7 +53,7 @@ void serve_disk(Raft& raft, Effects& asked) {
 /// Twice, for what is doubled; and after it something ordinary, which it may have made impossible.
 void give(const Message& message) {
   Raft raft = replica();
-  Effects effects;
+  RaftEffects effects;
   for (int times = 0; times < 2; ++times) {
     raft.on_message(VoterId{2}, message, Instant{}, effects);
     serve_disk(raft, effects);

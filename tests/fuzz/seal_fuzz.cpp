@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/check.hpp"
+#include "base/trim.hpp"
 #include "protocol/seal/datagram_seal.hpp"
 #include "protocol/seal/key_parcel.hpp"
 #include "protocol/seal/keys_test.hpp"
@@ -43,7 +44,7 @@ void key_file(Bytes bytes) {
   ROLLCALL_CHECK(KeyRing::parse(written, cluster).value().file_text(written) == written);
   std::string lines;
   while (!text.empty()) {
-    const std::string_view line = trimmed(take_line(text));
+    const std::string_view line = trim(take_line(text));
     if (!is_comment(line)) lines.append(line).append("\n");
   }
   ROLLCALL_CHECK(parsed->file_text({}) == lines);
