@@ -141,5 +141,19 @@ TEST(ApiSchema, ListsTheFieldsOfFlatMembersInPlace) {
                           "groups array", "consistency? string", "stale_ms? number or null"));
 }
 
+TEST(Reader, StopsAtTheFirstWrongElementOfAList) {
+  const auto list = nlohmann::ordered_json::array({1, 2, 3});
+  const std::vector<JsonNode> nodes = flatten(list);
+  std::optional<FieldProblem> problem;
+  int visits = 0;
+
+  Reader(JsonView(nodes.data()), Source::request, problem).for_each([&visits](const Reader& one) {
+    ++visits;
+    one.refuse({}, "text");
+  });
+
+  EXPECT_EQ(visits, 1);
+}
+
 }  // namespace
 }  // namespace rollcall::api

@@ -114,6 +114,8 @@ std::size_t Reader::count() const {
 void Reader::for_each(const Visit& visit) const {
   std::size_t index = 0;
   for (const JsonView one : json_) {
+    // Thousands of wrong elements would each cost a message.
+    if (*problem_ && source_ != Source::answer) return;
     visit(is_object() ? child(one, one.name()) : child(one, {}, index++));
   }
 }

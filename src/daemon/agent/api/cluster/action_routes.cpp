@@ -92,7 +92,9 @@ void put_leader(Call& call) {
 }
 
 Work work_of_backup(http::Request& request) {
-  return request.parameter("consistency") == "local" ? Work::listing : Work::confirmed_listing;
+  const bool is_confirmed =
+      request.parameter("consistency").value_or("linearizable") == "linearizable";
+  return is_confirmed ? Work::confirmed_listing : Work::listing;
 }
 
 /// The bytes of a file for 'rollcall restore'.

@@ -30,6 +30,8 @@ struct Asked {
   std::string group;
   std::string id;
   Groups::Timeout timeout{};
+  /// 0 for any.
+  std::uint64_t incarnation = 0;
 };
 
 Asked asked_in(Call& call) {
@@ -45,14 +47,15 @@ Asked asked_in(Call& call) {
   return asked;
 }
 
-/// With ?incarnation= and ?process=, if they are given.
-LeaseHolder holder_in(Call& call, const Asked& asked) {
+/// With ?incarnation=, which `asked` gets too, and ?process=, if they are given.
+LeaseHolder holder_in(Call& call, Asked& asked) {
   constexpr std::string_view allowed = "the incarnation in the answer to the join, 1 or more";
   LeaseHolder holder{.group = asked.group, .id = asked.id};
   if (const auto text = call.request.parameter("incarnation")) {
     holder.incarnation = call.number("incarnation", *text, allowed);
     if (holder.incarnation == 0) call.refuse_value("incarnation", *text, allowed);
   }
+  asked.incarnation = holder.incarnation;
   holder.process = call.request.parameter("process").value_or("");
   return holder;
 }
@@ -98,10 +101,12 @@ http::Response member_failure(const Error& error, const Asked& asked,
   if (error.code != ErrorCode::unknown_member || error.field == election::drained_field) {
     return failure_response(error);
   }
+  const std::string which =
+      asked.incarnation == 0 ? "" : " with the incarnation " + std::to_string(asked.incarnation);
   return http::error_response({.status = 404,
                                .code = "unknown-member",
                                .message = "the group " + asked.group + " has no member " +
-                                          asked.id + " (any more)" + std::string(advice),
+                                          asked.id + which + " (any more)" + std::string(advice),
                                .field = "id"});
 }
 
@@ -134,7 +139,7 @@ void put_member(runtime::MemberGroups& groups, Call& call) {
 /// ?cause=left|removed: by its own word, or by an operator's, who may add ?now=true. With an
 /// incarnation, left|expired: see ReleaseCause.
 void delete_member(runtime::MemberGroups& groups, Call& call) {
-  const Asked asked = asked_in(call);
+  Asked asked = asked_in(call);
   const LeaseHolder holder = holder_in(call, asked);
   const bool is_removal = holder.incarnation == 0 && call.chooses("cause", "left", "removed");
   const bool has_ended = holder.incarnation != 0 && call.chooses("cause", "left", "expired");
@@ -176,7 +181,7 @@ void delete_member(runtime::MemberGroups& groups, Call& call) {
 }
 
 void post_heartbeat(runtime::MemberGroups& groups, Call& call) {
-  const Asked asked = asked_in(call);
+  Asked asked = asked_in(call);
   expect_clients(call, asked);
   call.expect_no_body();
   const LeaseHolder holder = holder_in(call, asked);

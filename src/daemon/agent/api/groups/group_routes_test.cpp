@@ -118,6 +118,22 @@ TEST_F(ApiGroupsTest, RefusesABodyThatIsNotAsItMustBeAndNamesTheField) {
   }
 }
 
+TEST_F(ApiGroupsTest, CountsTheCallsOfABatchBeforeItReadsThem) {
+  const json batch = {{"calls", std::vector(257, json::object())}};
+
+  const json error = refused("POST", "/v1/leases", {}, batch.dump(), 400);
+
+  EXPECT_EQ(error["message"], "found '257 calls'; allowed: at most 256");
+}
+
+TEST_F(ApiGroupsTest, SaysThatOnlyAnIncarnationIsGone) {
+  groups().outcome = std::unexpected(Error{ErrorCode::unknown_member, "no such member", "id"});
+
+  const auto answer = api_.ask("DELETE", member_path, {{"incarnation", "5"}});
+
+  EXPECT_THAT(answer->body, HasSubstr("with the incarnation 5"));
+}
+
 TEST_F(ApiGroupsTest, RefusesNamesAndParametersThatAreNone) {
   EXPECT_EQ(refused("PUT", "/v1/groups/a%09b/members/w1", {}, "", 400)["field"], "group");
   EXPECT_EQ(refused("PUT", "/v1/groups/web/members/%2e%2E%2F", {}, "", 400)["field"], "id");

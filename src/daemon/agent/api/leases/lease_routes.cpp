@@ -264,13 +264,23 @@ void serve_plain_calls(runtime::MemberGroups& groups, const std::shared_ptr<cons
   });
 }
 
+/// This comes before the calls are read, because each hold gets an error of its own.
+void expect_few_calls(Call& call, api::JsonView body) {
+  const auto calls = body.find("calls");
+  if (!calls || !calls->is_list()) return;
+  std::size_t count = 0;
+  for (auto one = calls->begin(); one != calls->end(); ++one) ++count;
+  if (count <= api::LeaseCalls::calls_max) return;
+  call.refuse_value("calls", std::to_string(count) + " calls",
+                    "at most " + std::to_string(api::LeaseCalls::calls_max));
+}
+
 void post_leases(const LeaseRoute& route, Call& call) {
   runtime::MemberGroups* const groups = call.groups();
-  auto given = call.read<api::LeaseCalls>(call.object("calls, witness, bell"));
-  if (given.calls.size() > api::LeaseCalls::calls_max) {
-    call.refuse_value("calls", std::to_string(given.calls.size()) + " calls",
-                      "at most " + std::to_string(api::LeaseCalls::calls_max));
-  }
+  const api::JsonView body = call.object("calls, witness, bell");
+  expect_few_calls(call, body);
+  if (call.is_refused) return;
+  auto given = call.read<api::LeaseCalls>(body);
   if (auto* const to = call.context.traffic) to->count_lease_calls(*call.token, given.calls.size());
   LeaseWork work{.batch = {.timeout = call.timeout()}};
   if (call.is_refused) return;
