@@ -130,25 +130,44 @@ struct Log::Impl {
     put(line(level, message, fields));
   }
 
-  /// Text that cannot be written is dropped, because there is nowhere to report that.
+  /// Lines that cannot be written are counted, and the log says so when it works again.
   void put(std::string text) {
     text += '\n';
     const std::scoped_lock lock(mutex);
-    for (std::string_view rest = text; !rest.empty();) {
-      const ssize_t written =
-          ::write(file.empty() ? STDERR_FILENO : opened.get(), rest.data(), rest.size());
-      if (written < 0 && errno == EINTR) continue;
-      if (written <= 0) return;
-      rest.remove_prefix(static_cast<std::size_t>(written));
+    if (lost_lines > 0) {
+      const std::string notice = line(LogLevel::warn, "lines of this log were lost",
+                                      {{"lines", lost_lines}, {"reason", io::os_text(last_error)}});
+      if (write_out((is_line_torn ? "\n" : "") + notice + '\n').empty()) lost_lines = 0;
     }
+    const std::string_view unwritten = lost_lines == 0 ? write_out(text) : std::string_view(text);
+    lost_lines += static_cast<std::size_t>(std::ranges::count(unwritten, '\n'));
+  }
+
+  /// Returns the part that it could not write.
+  std::string_view write_out(std::string_view text) {
+    while (!text.empty()) {
+      const ssize_t written =
+          ::write(file.empty() ? STDERR_FILENO : opened.get(), text.data(), text.size());
+      if (written < 0 && errno == EINTR) continue;
+      if (written <= 0) {
+        last_error = errno;
+        break;
+      }
+      is_line_torn = text[static_cast<std::size_t>(written) - 1] != '\n';
+      text.remove_prefix(static_cast<std::size_t>(written));
+    }
+    return text;
   }
 
   std::string file;
   bool is_json;
   bool is_journal = file.empty() && is_stderr_the_journal();
   std::atomic<LogLevel> least;
-  std::mutex mutex;
+  std::mutex mutex;  // for the rest
   io::UniqueFd opened;
+  std::size_t lost_lines = 0;
+  int last_error = 0;
+  bool is_line_torn = false;
 };
 
 Log::Log(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -192,13 +211,15 @@ void Log::record(LogLevel level, LogFields fields) const {
 
 std::expected<void, std::string> Log::reopen() {
   if (impl_->file.empty()) return {};
-  std::error_code ignored;  // opening the file then fails, and says why
-  std::filesystem::create_directories(std::filesystem::path(impl_->file).parent_path(), ignored);
+  std::error_code no_directory;
+  std::filesystem::create_directories(std::filesystem::path(impl_->file).parent_path(),
+                                      no_directory);
   constexpr mode_t readable = 0666;
   io::UniqueFd opened(
       ::open(impl_->file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, readable));
   if (opened.get() < 0) {
-    const std::string why = io::os_text(errno);
+    const std::string why =
+        io::os_text(errno == ENOENT && no_directory ? no_directory.value() : errno);
     return std::unexpected("cannot open " + impl_->file + " for writing: " + why);
   }
   const std::scoped_lock lock(impl_->mutex);

@@ -111,6 +111,19 @@ TEST_F(LogTest, OpensAFileThatWasMovedAwayAnew) {
   EXPECT_THAT(written(), testing::Not(HasSubstr("before")));
 }
 
+TEST_F(LogTest, SaysHowManyLinesAFullDiskHasCost) {
+  std::filesystem::create_symlink("/dev/full", path_);
+  auto log = Log::open(settings_);
+  log->write(LogLevel::info, "first");
+  log->write(LogLevel::info, "second");
+  std::filesystem::remove(path_);
+
+  ASSERT_TRUE(log->reopen().has_value());
+  log->write(LogLevel::info, "third");
+
+  EXPECT_THAT(written(), testing::MatchesRegex(".*were lost lines=2 reason=.[Nn]o space.*third\n"));
+}
+
 TEST_F(LogTest, SaysWhyAFileCannotBeOpened) {
   settings_.log_file = "/proc/nothing/here";
   const auto log = Log::open(settings_);
