@@ -35,7 +35,7 @@ bool AddressRange::contains(const Address& address) const {
 std::optional<AddressRange> parse_range(std::string_view text) {
   const std::size_t slash = std::min(text.find('/'), text.size());
   const std::string_view host = text.substr(0, slash);
-  const bool is_v6 = host.find(':') != std::string_view::npos;
+  const bool is_v6 = host.contains(':');
   const auto address =
       parse_address(is_v6 ? "[" + std::string(host) + "]:0" : std::string(host) + ":0");
   if (!address) return std::nullopt;

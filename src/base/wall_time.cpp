@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/wall_time.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <cstdio>
 
 #include "base/numbers.hpp"
 
@@ -44,22 +44,25 @@ std::string time_text(WallTime time) {
 std::optional<WallTime> parse_time(std::string_view text) {
   constexpr int year_min = 1678;  // the clock's range
   constexpr int year_max = 2261;
-  int year = 0;
-  unsigned month = 0;
-  unsigned day = 0;
-  unsigned hour = 0;
-  unsigned minute = 0;
-  int used = 0;
-  const std::string copy(text);
-  const int read = std::sscanf(copy.c_str(), "%4d-%2u-%2uT%2u:%2u:%n", &year, &month, &day, &hour,
-                               &minute, &used);
-  // sscanf would expect the decimal mark of the host program's locale.
-  text.remove_prefix(static_cast<std::size_t>(used));
-  const double seconds = used == 0 ? -1 : take_number<double>(text).value_or(-1);
-  const auto date = std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
-  const bool is_date = date.ok() && year >= year_min && year <= year_max;
-  const bool is_clock = hour <= 24 && minute < 60 && seconds >= 0 && seconds <= 61;
-  if (read != 5 || !text.starts_with('Z') || !is_date || !is_clock) return std::nullopt;
+  // Not sscanf, which expects the decimal mark of the host program's locale.
+  const auto take_field = [&text](char end) {
+    const int number = take_number<int>(text).value_or(-1);
+    if (!text.starts_with(end)) return -1;
+    text.remove_prefix(1);
+    return number;
+  };
+  const int year = take_field('-');
+  const int month = take_field('-');
+  const int day = take_field('T');
+  const int hour = take_field(':');
+  const int minute = take_field(':');
+  const double seconds = take_number<double>(text).value_or(-1);
+  const auto date = std::chrono::year(year) / month / day;
+  const bool is_date = year >= year_min && year <= year_max && month <= 12 && day <= 31 &&
+                       std::min(month, day) > 0 && date.ok();
+  const bool is_clock =
+      hour >= 0 && hour <= 24 && minute >= 0 && minute < 60 && seconds >= 0 && seconds <= 61;
+  if (!text.starts_with('Z') || !is_date || !is_clock) return std::nullopt;
   return std::chrono::sys_days(date) + std::chrono::hours(hour) + std::chrono::minutes(minute) +
          std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>(seconds));
 }

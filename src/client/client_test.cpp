@@ -19,14 +19,14 @@ class ClientTest : public testing::Test {
   ApiClient agent_that_answers(unsigned status, const std::string& body) {
     server_ = http::Server::bind("127.0.0.1:0", {}).value();
     server_->start([=, this](const http::Request& request, const http::Responder& responder) {
-      const std::lock_guard lock(mutex_);
+      const std::scoped_lock lock(mutex_);
       received_ = request;
       responder.respond(http::json_response(status, body));
     });
     return ApiClient(http::parse_server(server_->address()).value(), "secret");
   }
   http::Request received() {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return received_;
   }
   void TearDown() override { server_->stop(0ms); }

@@ -36,9 +36,7 @@ std::string without_scheme(const std::string& address) {
 
 /// What mends a certificate that was refused for this reason.
 std::string advice_on_certificate(const std::string& reason) {
-  const auto has = [&reason](std::string_view words) {
-    return reason.find(words) != std::string::npos;
-  };
+  const auto has = [&reason](std::string_view words) { return reason.contains(words); };
   if (has("it is not for")) return "use a name or address that the certificate covers";
   if (has("expired") || has("not yet valid")) {
     return "renew it, or correct this machine's clock if that is wrong";
@@ -59,7 +57,7 @@ std::shared_ptr<client::ApiClient::Routing> routing_for(const std::string& http,
                                                         std::size_t entries) {
   static std::mutex mutex;
   static std::map<std::string, std::shared_ptr<client::ApiClient::Routing>> by_address;
-  const std::lock_guard lock(mutex);
+  const std::scoped_lock lock(mutex);
   auto& routing = by_address[http];
   if (!routing) routing = std::make_shared<client::ApiClient::Routing>(entries);
   return routing;

@@ -170,7 +170,7 @@ Done LaunchedCluster::pause(const Names& names) {
   if (auto opened = open_existing(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
-  for (NodeRecord* node : *chosen) {
+  for (const NodeRecord* node : *chosen) {
     if (send_signal(node->process, SIGSTOP) != SignalResult::sent) {
       return std::unexpected(not_running(*node));
     }
@@ -184,7 +184,7 @@ Done LaunchedCluster::resume(const Names& names) {
   if (auto opened = open_existing(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
-  for (NodeRecord* node : *chosen) {
+  for (const NodeRecord* node : *chosen) {
     if (send_signal(node->process, SIGCONT) != SignalResult::sent) {
       return std::unexpected(not_running(*node));
     }

@@ -253,6 +253,7 @@ Done LaunchedCluster::wait_until_seen(const std::vector<NodeRecord*>& observers,
 Done LaunchedCluster::stop(const std::vector<NodeRecord*>& nodes,
                            std::chrono::milliseconds patience) {
   std::vector<NodeRecord*> leaving;
+  // NOLINTNEXTLINE(misc-const-correctness): `leaving` holds pointers that are not const
   for (NodeRecord* node : nodes) {
     if (send_signal(node->process, SIGTERM) != SignalResult::sent) continue;
     send_signal(node->process, SIGCONT);  // a paused agent leaves too

@@ -269,14 +269,14 @@ bool Identity::is_vouched_for(std::string_view name, std::string_view certificat
   crypto_generichash_final(&state, reinterpret_cast<unsigned char*>(vouched.data()),
                            sizeof vouched);
   {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (known_.contains(vouched)) return true;
   }
   const bool is_known = std::ranges::any_of(authorities_, [&](const PublicKey& authority) {
     return is_signed(authority, member_word, as_bytes(text), signature);
   });
   if (!is_known) return false;
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   if (known_.size() >= known_max) known_.clear();
   known_.insert(vouched);
   return true;

@@ -27,8 +27,9 @@ TEST(SessionsTest, KeepATokensNewestAndLeaveTheOthersAlone) {
   const std::string other = sessions.begin("other", now);
   const std::string first = sessions.begin("mine", now);
   std::string last;
-  for (std::size_t at = 0; at < BrowserSessions::per_token_max; ++at)
+  for (std::size_t at = 0; at < BrowserSessions::per_token_max; ++at) {
     last = sessions.begin("mine", now);
+  }
 
   EXPECT_EQ(sessions.size(), 1 + BrowserSessions::per_token_max);
   EXPECT_EQ(sessions.token_hash_of(first, now), "");

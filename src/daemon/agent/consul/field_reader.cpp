@@ -32,6 +32,7 @@ bool is_absent(const BodyFields::Json& value) {
 }
 
 const BodyFields::Json& unwrapped(const BodyFields::Json& value) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): callers pass parts of the body
   return value.is_array() && value.size() == 1 && value.front().is_object() ? value.front() : value;
 }
 

@@ -149,8 +149,9 @@ void GroupsImpl::set_leader(const std::string& name, Timeout timeout, Callback<v
       return answer(std::unexpected(Error{ErrorCode::not_allowed, std::move(why), "name"}));
     }
     loop.submit_leader(name, timeout, [&loop, name, answer](const auto& result) {
-      if (!result)
+      if (!result) {
         return answer(std::unexpected(lease_server::failure_error(loop, result.error())));
+      }
       const std::string cluster(registry::cluster_group);
       answer(lease_server::to_outcome(*result, cluster, name, loop.registry())
                  .transform([](const GroupOutcome&) {}));

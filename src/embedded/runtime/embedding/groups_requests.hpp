@@ -72,8 +72,9 @@ template <class Done, class Work>
 void after_read(AgreementLoop& loop, Duration timeout, Done done, Work work) {
   loop.read(timeout, [&loop, done = std::move(done), work = std::move(work)](
                          std::expected<void, consensus::RequestFailure> result) {
-    if (!result)
+    if (!result) {
       return done(std::unexpected(lease_server::failed_read_error(loop, result.error())));
+    }
     work(loop, done);
   });
 }

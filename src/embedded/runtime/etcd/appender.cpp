@@ -96,7 +96,7 @@ void Appender::on_not_met(const TxnResult& answer) {
   const std::vector<KeyValue>& leader = answer.results[0].found;
   const std::vector<KeyValue>& found = answer.results[1].found;
   const bool is_leading =
-      !leader.empty() && leader.front().create_revision == static_cast<Revision>(mandate_.term);
+      !leader.empty() && std::cmp_equal(leader.front().create_revision, mandate_.term);
   if (!is_leading || found.empty()) return host_.on_deposed();
   // Ours, by a try whose answer was lost: of this entry, or of one that was refused since.
   const std::string& value = found.front().value;
@@ -113,6 +113,7 @@ void Appender::on_written(const std::string& value, std::size_t commands) {
   const std::uint64_t first = next_;
   next_ += commands;
   under_way_.clear();
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): begin_entry() may replace it
   const std::string written = value;
   begin_entry();  // on its way while this one is given up
   host_.on_appended(first, written);
@@ -120,7 +121,7 @@ void Appender::on_written(const std::string& value, std::size_t commands) {
 
 void Appender::refuse_entry(const std::string& message) {
   trouble_ = message;
-  const bool is_long = message.find("request is too large") != std::string::npos;
+  const bool is_long = message.contains("request is too large");
   const auto why = is_long && under_way_.size() == 1 ? consensus::LogRefusal::too_large
                                                      : consensus::LogRefusal::overloaded;
   for (const Proposal& one : std::exchange(under_way_, {})) host_.on_refused(one, why);

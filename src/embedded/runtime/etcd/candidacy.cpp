@@ -20,6 +20,7 @@ constexpr int tries_a_lease = 3;
 
 }  // namespace
 
+// NOLINTNEXTLINE(readability-function-size): each parameter has a type of its own
 WriterCandidacy::WriterCandidacy(boost::asio::io_context& io, EtcdClient& client, const Keys& keys,
                                  std::string self, Duration ttl, std::uint64_t seed,
                                  std::function<void()> lost)

@@ -63,6 +63,7 @@ constexpr char reset = 3;
 constexpr char settings = 4;
 constexpr char goes_on = 4;  // END_HEADERS
 constexpr char ends = 5;     // and END_STREAM
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): that would only fail the tests
 const std::string head = field(":status", "200") + field("content-type", "application/grpc");
 
 class GrpcQuestionTest : public testing::Test {

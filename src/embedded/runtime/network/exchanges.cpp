@@ -9,21 +9,16 @@
 namespace rollcall::runtime {
 namespace {
 
-/// Replies under way together. Whoever we ask, we asked; but he may answer with too much.
-constexpr std::size_t reply_bytes_max = std::size_t{128} << 20U;
-
 ByteVector copy_of(Bytes bytes) {
   return {bytes.begin(), bytes.end()};
 }
 
 }  // namespace
 
-ExchangeStreams::ExchangeStreams(boost::asio::io_context& io, const io::LocalEnd& from,
-                                 ExchangeHost& host)
+ExchangeStreams::ExchangeStreams(boost::asio::io_context& io, io::LocalEnd from, ExchangeHost& host)
     : io_(io),
-      from_(from),
-      host_(host),
-      budget_{reply_bytes_max} {}
+      from_(std::move(from)),
+      host_(host) {}
 
 void ExchangeStreams::start(gossip::ExchangeId id, const Address& to, Bytes frame,
                             Duration timeout) {

@@ -29,7 +29,7 @@ class ExchangeStreams {
   static constexpr Duration idle_time_max = std::chrono::seconds(30);
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  ExchangeStreams(boost::asio::io_context& io, const io::LocalEnd& from, ExchangeHost& host);
+  ExchangeStreams(boost::asio::io_context& io, io::LocalEnd from, ExchangeHost& host);
   ~ExchangeStreams() { close_all(); }
   ExchangeStreams(const ExchangeStreams&) = delete;
   ExchangeStreams& operator=(const ExchangeStreams&) = delete;
@@ -57,7 +57,9 @@ class ExchangeStreams {
   boost::asio::io_context& io_;
   io::LocalEnd from_;
   ExchangeHost& host_;
-  ByteBudget budget_;
+  /// Replies under way together. Whoever we ask, we asked; but he may answer with too much.
+  static constexpr std::size_t reply_bytes_max = std::size_t{128} << 20U;
+  ByteBudget budget_{reply_bytes_max};
   std::map<gossip::ExchangeId, std::shared_ptr<FrameStream>> streams_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);

@@ -7,18 +7,11 @@
 #include <boost/asio/post.hpp>
 
 namespace rollcall::runtime {
-namespace {
 
-/// A greeting is a few dozen bytes.
-constexpr std::size_t greeting_bytes_max = std::size_t{1} << 20U;
-
-}  // namespace
-
-WatchStreams::WatchStreams(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host)
+WatchStreams::WatchStreams(boost::asio::io_context& io, io::LocalEnd from, StreamHost& host)
     : io_(io),
-      from_(from),
-      host_(host),
-      budget_{greeting_bytes_max} {}
+      from_(std::move(from)),
+      host_(host) {}
 
 void WatchStreams::open(gossip::WatchId id, const Address& to, Bytes frame, Duration timeout) {
   if (streams_.size() >= watches_max || streams_.contains(id)) return fail_later(id);

@@ -26,7 +26,7 @@ class WatchStreams {
   static constexpr std::size_t watches_max = 64;
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  WatchStreams(boost::asio::io_context& io, const io::LocalEnd& from, StreamHost& host);
+  WatchStreams(boost::asio::io_context& io, io::LocalEnd from, StreamHost& host);
   ~WatchStreams() { close_all(); }
   WatchStreams(const WatchStreams&) = delete;
   WatchStreams& operator=(const WatchStreams&) = delete;
@@ -47,7 +47,9 @@ class WatchStreams {
   boost::asio::io_context& io_;
   io::LocalEnd from_;
   StreamHost& host_;
-  ByteBudget budget_;
+  /// A greeting is a few dozen bytes.
+  static constexpr std::size_t greeting_bytes_max = std::size_t{1} << 20U;
+  ByteBudget budget_{greeting_bytes_max};
   std::map<gossip::WatchId, std::shared_ptr<FrameStream>> streams_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);

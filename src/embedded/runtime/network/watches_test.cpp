@@ -65,7 +65,7 @@ TEST_F(WatchesTest, TellsThatAProcessWasKilled) {
   child.kill();
 
   // The child never read our greeting, so the system tells its death as a reset.
-  EXPECT_TRUE(run_until(io_, [&] { return host_.lines.find("closed") != std::string::npos; }));
+  EXPECT_TRUE(run_until(io_, [&] { return host_.lines.contains("closed"); }));
   EXPECT_TRUE(host_.saw("watch 1 closed: reset") || host_.saw("watch 1 closed: end"))
       << host_.lines;
 }

@@ -34,7 +34,7 @@ EventDispatcher::~EventDispatcher() {
 Subscription EventDispatcher::subscribe(std::function<void(const Event&)> callback) {
   auto subscriber = std::make_shared<Subscriber>(std::move(callback), state_->log->newest());
   {
-    const std::lock_guard lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     if (state_->closing) return {};
     state_->subscribers.push_back(subscriber);
   }
@@ -48,7 +48,7 @@ Subscription EventDispatcher::subscribe(std::function<void(const Event&)> callba
 /// Starts the thread if it does not run yet.
 void EventDispatcher::wake() {
   note_news(*state_);
-  const std::lock_guard lock(thread_mutex_);
+  const std::scoped_lock lock(thread_mutex_);
   if (thread_.is_running() || is_closing(*state_)) return;
   try {
     thread_ = io::Thread("rollcall-events", io::Thread::user_stack_bytes, [state = state_] {
@@ -87,7 +87,7 @@ void EventDispatcher::run(State& state) {
       is_more = false;
       for (const auto& subscriber : turn) is_more |= deliver_some(state, *subscriber);
       // One that has come meanwhile does not wait until the slowest is done.
-      const std::lock_guard lock(state.mutex);
+      const std::scoped_lock lock(state.mutex);
       turn = state.subscribers;
     }
   }
@@ -108,7 +108,7 @@ bool EventDispatcher::deliver_some(State& state, Subscriber& subscriber) {
 }
 
 bool EventDispatcher::is_closing(State& state) {
-  const std::lock_guard lock(state.mutex);
+  const std::scoped_lock lock(state.mutex);
   return state.closing;
 }
 
@@ -124,13 +124,13 @@ Event EventDispatcher::lost_events(std::uint64_t first, std::uint64_t last) {
 
 void EventDispatcher::close() {
   {
-    const std::lock_guard lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->closing = true;
     state_->wake.notify_one();
   }
   io::Thread ending;
   {
-    const std::lock_guard lock(thread_mutex_);
+    const std::scoped_lock lock(thread_mutex_);
     ending = std::move(thread_);
   }
   ending.finish();  // from a callback: it holds its state, and ends after that

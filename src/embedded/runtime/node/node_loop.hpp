@@ -59,6 +59,7 @@ struct NodeSetup {
 ///          answers which waited in the socket while the process slept are seen first.
 /// Limits:  batches_per_wake_max batches of datagrams are read before other work has its turn.
 /// Threads: the loop's thread, except where a call says otherwise.
+// NOLINTNEXTLINE(misc-multiple-inheritance): the private bases are interfaces for callbacks
 class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
                        private StreamHost,
                        private LinkHost,

@@ -12,6 +12,7 @@ void add_session_routes(Routes& routes) {
   const auto add = [&routes](std::string_view method, auto answer,
                              const http::Response& without_tokens) {
     const auto handler = [answer, without_tokens](Call& call) {
+      // NOLINTNEXTLINE(misc-const-correctness): some answers change it
       SignIn* const sign_in = call.context.sign_in;
       if (sign_in == nullptr) return call.respond(without_tokens);
       call.respond((sign_in->*answer)(call.request, TokenGate::Clock::now()));

@@ -27,7 +27,7 @@ auto answer_with_change(const Call& call, const std::string& id) {
 }
 
 void list_shard_groups(Call& call) {
-  runtime::MemberGroups* const groups = call.groups();
+  const runtime::MemberGroups* const groups = call.groups();
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
   const auto show = [groups, token = call.token](const auto& summaries) {
@@ -51,7 +51,7 @@ Work work_of_shard_map(http::Request& request) {
 }
 
 void get_shard_map(Call& call) {
-  runtime::MemberGroups* const groups = call.groups();
+  const runtime::MemberGroups* const groups = call.groups();
   const std::string& name = call.group_name();
   const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();

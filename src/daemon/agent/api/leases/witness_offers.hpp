@@ -23,18 +23,18 @@ class WitnessOffers {
  public:
   std::string make(std::uint64_t request_number) {
     constexpr std::size_t open_max = 1024;
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (open_.size() == open_max) open_.pop_front();
     open_.push_back({.process = random_word() + random_word(), .number = request_number});
     return open_.back().process;
   }
   bool is_open(const std::string& id) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return std::ranges::find(open_, id, &lease_server::WitnessedRequest::process) != open_.end();
   }
   /// Returns the request that got this offer. Its process is known by the offer's id from now on.
   std::optional<lease_server::WitnessedRequest> take(const std::string& id) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     const auto found = std::ranges::find(open_, id, &lease_server::WitnessedRequest::process);
     if (found == open_.end()) return std::nullopt;
     lease_server::WitnessedRequest request = std::move(*found);

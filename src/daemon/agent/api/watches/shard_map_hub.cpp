@@ -69,7 +69,7 @@ class ShardMapHub::Feed : public std::enable_shared_from_this<Feed> {
   void ask_for_copy() {
     next_ = std::make_shared<Frame>(Frame{changes_, io::current_instant()});
     const auto put = [self = shared_from_this()](std::expected<ShardMap, Error> map) {
-      const std::lock_guard lock(self->mutex_);
+      const std::scoped_lock lock(self->mutex_);
       self->copy_ = std::move(map);
       self->sleepers_.wake_all();
     };

@@ -43,21 +43,21 @@ struct SharedStreams {
 class WokenWatches {
  public:
   void wake_with(http::Wake wake) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     wake_ = std::move(wake);
   }
   void add(std::uint64_t key) {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (keys_.empty() && wake_) wake_();
     keys_.insert(key);
   }
   /// For news that belongs to no key.
   void wake() {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (wake_) wake_();
   }
   std::set<std::uint64_t> take() {
-    const std::lock_guard lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return std::exchange(keys_, {});
   }
 
