@@ -9,6 +9,7 @@ from misbehaviour import fail_calls, keep_in
 from registry import scripted
 from scripted_agents import Request, ScriptedAgents
 from stage import Stage
+from transcript import Hold
 
 from .steps import on_the_bell, renewed
 
@@ -22,12 +23,22 @@ async def waiter(stage: Stage, count: int = 1) -> ScriptedAgents:
     return agents
 
 
+async def hears_rings(agents: ScriptedAgents, hold: Hold) -> None:
+    """It rings twice, because the opening of the bell may still cause a call of its own."""
+    for _ in range(2):
+        await on_the_bell(agents, hold)
+        count = len(hold.calls)
+        agents.ring(hold)
+        await until(lambda: len(hold.calls) > count, "the bell causes a call")
+    await on_the_bell(agents, hold)
+
+
 @scripted("bell")
 async def a_waiter_hears_of_its_turn(stage: Stage) -> None:
     agents = await waiter(stage)
     job = (await agents.driver()).job("lock", "report")
     hold = await agents.hold(job)
-    await on_the_bell(agents, hold)
+    await hears_rings(agents, hold)
     agents.grant(hold)
     agents.ring(hold)
     await job.started()
@@ -39,7 +50,7 @@ async def the_holder_of_a_free_lock_hears_of_its_drain(stage: Stage) -> None:
     agents.again_ms = NEVER_MS
     job = (await agents.driver()).job("lock", "report")
     work, hold = await job.started(), await agents.hold(job)
-    await on_the_bell(agents, hold)
+    await hears_rings(agents, hold)
     hold.ended = "drained"
     agents.ring(hold)
     await work.stopping()
@@ -53,8 +64,12 @@ async def a_ring_during_a_call_causes_another(stage: Stage) -> None:
     await on_the_bell(agents, hold)
     kept: list[Request] = []
     agents.script(keep_in(kept), times=1)
-    agents.ring(hold)
-    await until(lambda: kept, "the bell causes a call")
+
+    def has_called() -> bool:
+        agents.ring(hold)  # again and again, as the client may not have read its last answer yet
+        return bool(kept)
+
+    await until(has_called, "the bell causes a call")
     agents.grant(hold)
     agents.ring(hold)
     await asyncio.sleep(0.5)
