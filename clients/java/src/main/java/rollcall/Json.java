@@ -22,6 +22,11 @@ final class Json {
 
   private Json() {}
 
+  /** Loads the parser. With a small share of a core, that takes longer than a request may. */
+  static void load() {
+    parse("{\"a\":[1,\"b\",true,null]}");
+  }
+
   static ObjectNode object() {
     return MAPPER.createObjectNode();
   }

@@ -36,6 +36,7 @@ final class Session {
 
   Session(ClientOptions options) {
     agents = new Agents(options, threads, feed::onMove);
+    Json.load();
     witness = new Witness(this);
     for (Lane.Kind kind : Lane.Kind.values()) {
       lanes.put(kind, new Lane(this, kind));

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -137,9 +138,11 @@ final class ClientTest {
     assertTrue(new String(child.getInputStream().readAllBytes()).contains("the disk is full"));
   }
 
-  private static Process startJvm(String java, Class<?> main) throws IOException {
-    return new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp",
-        System.getProperty("java.class.path"), main.getName()).redirectErrorStream(true).start();
+  private static Process startJvm(String java, Class<?> main, String... flags) throws IOException {
+    var command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of(flags));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
   static final class FailingSave {
@@ -154,6 +157,28 @@ final class ClientTest {
       Runtime.getRuntime().addShutdownHook(new Thread(job::close));
       started.await();
       System.exit(0);
+    }
+  }
+
+  /** With a tenth of a core, loading the JSON library takes longer than a request may. */
+  @Test
+  void firstRequestDoesNotWaitForTheJsonLibrary() throws Exception {
+    Process child = startJvm(ProcessHandle.current().info().command().orElseThrow(),
+        FirstLookup.class, "-verbose:class");
+    String[] output = new String(child.getInputStream().readAllBytes()).split(FirstLookup.BEGINS);
+    assertEquals(0, child.waitFor());
+    List<String> late = output[1].lines().filter(line -> line.contains(" com.fasterxml.")).toList();
+    assertTrue(late.size() < 10, () -> late.size() + " classes, such as " + late.get(0));
+  }
+
+  static final class FirstLookup {
+    static final String BEGINS = "the lookup begins";
+
+    public static void main(String[] arguments) throws InterruptedException {
+      try (var client = new Client()) {
+        System.out.println(BEGINS);
+        client.lookup("first");
+      }
     }
   }
 
