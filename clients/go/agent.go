@@ -149,9 +149,11 @@ func (a *agent) ask(ctx context.Context, r request, decode func([]byte) bool) *f
 
 // send returns the body of an answer with the status 200.
 func (a *agent) send(ctx context.Context, r request) (io.ReadCloser, *failure) {
-	var isConnected atomic.Bool
+	// The TLS handshake lies between these two.
+	var isAccepted, isConnected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GotConn: func(httptrace.GotConnInfo) { isConnected.Store(true) }})
+		ConnectDone: func(_, _ string, err error) { isAccepted.CompareAndSwap(false, err == nil) },
+		GotConn:     func(httptrace.GotConnInfo) { isConnected.Store(true) }})
 	host := a.address
 	if a.network == "unix" {
 		host = "localhost"
@@ -175,7 +177,7 @@ func (a *agent) send(ctx context.Context, r request) (io.ReadCloser, *failure) {
 	response, err := a.pools[r.pool].RoundTrip(out)
 	if err != nil {
 		a.cluster.accepts(asked, 0, "")
-		return nil, a.unanswered(ctx, err, isConnected.Load())
+		return nil, a.unanswered(ctx, err, isAccepted.Load(), isConnected.Load())
 	}
 	told := response.Header.Get(clusterHeader)
 	if !a.cluster.accepts(asked, response.StatusCode, told) {
@@ -207,7 +209,7 @@ func (a *agent) send(ctx context.Context, r request) (io.ReadCloser, *failure) {
 	return nil, a.failureOf(response.StatusCode, refusal.Error)
 }
 
-func (a *agent) unanswered(ctx context.Context, err error, isConnected bool) *failure {
+func (a *agent) unanswered(ctx context.Context, err error, isAccepted, isConnected bool) *failure {
 	var untrusted *tls.CertificateVerificationError
 	var operation *net.OpError
 	if errors.As(err, &untrusted) || (errors.As(err, &operation) && operation.Op == "remote error") {
@@ -215,8 +217,10 @@ func (a *agent) unanswered(ctx context.Context, err error, isConnected bool) *fa
 			"TLS with the agent at %s has failed (%v); check the CA file and the client certificate",
 			a.name, err)}
 	}
-	if isConnected {
-		return a.broken(ctx, err)
+	if isConnected || (isAccepted && errors.Is(context.Cause(ctx), errTimeout)) {
+		f := a.broken(ctx, err)
+		f.isUnsent = !isConnected
+		return f
 	}
 	f := a.unavailable("cannot connect to %s (%v); %s",
 		a.name, cmp.Or(context.Cause(ctx), err), addressHint)

@@ -40,9 +40,10 @@ class Program:
         variables = {"ROLLCALL_HTTP": cluster.agents[0].http, "ROLLCALL_TOKEN": cluster.token}
         folder = pathlib.Path(stage.options.drivers[0]).parent
         folder = pathlib.Path(os.environ.get("EXAMPLES_UNDER_TEST", folder.parent)) / folder.name
+        # In a session of its own, like a driver, because Linux shares the cores among sessions.
         with self._output.open("wb") as output:
             self.process = subprocess.Popen([folder / name, *arguments], stdin=subprocess.DEVNULL,
-                                            stdout=output, stderr=output,
+                                            stdout=output, stderr=output, start_new_session=True,
                                             env=os.environ | variables)
         stage.callback(self.process.wait)
         stage.callback(self.process.kill)
@@ -299,6 +300,25 @@ async def a_client_certificate_is_sent_and_read_again(stage):
     for source, target in zip(trusted, own):
         os.replace(source, target)
     await driver.job("lock", "export").started()
+
+
+@case
+async def a_first_handshake_that_times_out_is_waited_out(stage):
+    cluster = await Cluster.start(stage)
+    agent, = cluster.agents
+    cert, key = create_certificate(stage, "server", "-addext", f"subjectAltName=IP:{agent.host}")
+    agent.kill()
+    agent.flags += ["--http-cert-file", cert, "--http-key-file", key]
+    agent.tls = ssl.create_default_context(cafile=cert)
+    agent.start()
+    await agent.ready()
+    driver = await cluster.driver(f"https://{agent.http}", ROLLCALL_CA_FILE=cert)
+    agent.signal(signal.SIGSTOP)
+    job = driver.job("lock", "report")
+    await until(lambda: job.outcome or any("does not answer" in line for line in stage.log_lines()),
+                "the handshake times out")
+    agent.signal(signal.SIGCONT)
+    await job.started()
 
 
 @case

@@ -16,6 +16,7 @@ const ANSWER_LENGTH_MAX = 64 << 20;
 /** Shorter than the agent's, so that no request meets a closing connection. */
 const IDLE_MS = 30_000;
 const LOOKUP_CONNECTIONS_MAX = 4;
+const TIMED_OUT = 'timed out';
 const ADDRESS_HINT = 'check that an agent runs there, and the option agents or ROLLCALL_HTTP';
 const TCP_ADDRESS = /^(?:http(s?):\/\/)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?\/?$/;
 
@@ -139,7 +140,7 @@ export class Agent {
     let cancelTimeout: (() => void) | undefined;
     const setTimeoutMs = (ms: number | undefined): void => {
       cancelTimeout?.();
-      if (ms !== undefined) cancelTimeout = startTimeout(ms, () => destroy('timed out'));
+      if (ms !== undefined) cancelTimeout = startTimeout(ms, () => destroy(TIMED_OUT));
     };
     const unlink = onAbort(request.signal, () => destroy(messageOf(request.signal.reason)));
     const finish = (): void => {
@@ -209,12 +210,14 @@ export class Agent {
   }
 
   #responseTo(outgoing: http.ClientRequest): Promise<http.IncomingMessage> {
-    let [isConnected, isUntrusted] = [false, (): boolean => false];
+    // The TLS handshake lies between the first two.
+    let [isAccepted, isConnected, isUntrusted] = [false, false, (): boolean => false];
     outgoing.once('socket', (socket) => {
       isConnected = !socket.unref().connecting && !socket.destroyed;
       if (!(socket instanceof tls.TLSSocket)) {
         if (!isConnected) socket.once('connect', () => (isConnected = true));
       } else if (!socket.authorized) {
+        socket.once('connect', () => (isAccepted = true));
         socket.once('secureConnect', () => (isConnected = true));
         isUntrusted = () => Boolean(socket.authorizationError);
       }
@@ -224,7 +227,9 @@ export class Agent {
       outgoing.on('error', (error: NodeJS.ErrnoException) => {
         const isDenied = isUntrusted() || /^ERR_SSL_.*ALERT/.test(error.code ?? '');
         if (isDenied) reject(this.#denied(error));
-        else reject(isConnected ? this.#broken(error) : this.#unreachable(error));
+        else if (isConnected || (isAccepted && error.message === TIMED_OUT)) {
+          reject(Object.assign(this.#broken(error), { isUnsent: !isConnected }));
+        } else reject(this.#unreachable(error));
       });
     });
   }

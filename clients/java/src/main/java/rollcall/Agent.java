@@ -32,6 +32,7 @@ final class Agent {
   private static final int IDLE_CONNECTIONS_MAX = 4;
   /** Shorter than the agent's, so that a request rarely meets a closed connection. */
   private static final long IDLE_TIME = 30 * Moment.SECOND;
+  private static final String TIMED_OUT = "timed out";
   private static final String ADDRESS_HINT =
       "; check that an agent runs there, and ClientOptions.agents or ROLLCALL_HTTP";
 
@@ -199,7 +200,7 @@ final class Agent {
   }
 
   private Timer.Alarm abortAfter(long nanos, Connection connection) {
-    Timer.Alarm watchdog = threads.schedule(nanos, () -> connection.abort("timed out"));
+    Timer.Alarm watchdog = threads.schedule(nanos, () -> connection.abort(TIMED_OUT));
     if (threads.isClosed()) {
       connection.abort("the client is closed");
     }
@@ -280,17 +281,19 @@ final class Agent {
 
   /** Aborts the connection, with the reason "closed" unless it has one. */
   private Failure failureOf(Connection connection, IOException error) {
-    String why = Objects.toString(connection.abortReason(),
-        Objects.toString(error.getMessage(), error.toString()));
+    String message = Objects.toString(error.getMessage(), error.toString());
+    String why = Objects.toString(connection.abortReason(), message);
     connection.abort("closed");
     boolean isRejected = error.getCause() instanceof CertificateException
-        || why.contains("Received fatal alert");
+        || message.contains("Received fatal alert");
     if (error instanceof SSLException && isRejected) {
       return new Failure(name, Failure.Kind.DENIED, "TLS with the agent at " + name
-          + " has failed (" + why + "); check the CA file and the client certificate");
+          + " has failed (" + message + "); check the CA file and the client certificate");
     }
-    if (connection.isConnected()) {
-      return unavailable("the agent at " + name + " does not answer (" + why + ")");
+    if (connection.isConnected() || (connection.isInHandshake() && why.equals(TIMED_OUT))) {
+      Failure silence = unavailable("the agent at " + name + " does not answer (" + why + ")");
+      silence.isUnsent = !connection.isConnected();
+      return silence;
     }
     Failure failure = unavailable("cannot connect to " + name + " (" + why + ")" + ADDRESS_HINT);
     failure.isUnsent = true;

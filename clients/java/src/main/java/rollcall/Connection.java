@@ -47,6 +47,7 @@ final class Connection {
 
   private InputStream in;
   private OutputStream out;
+  private boolean isInHandshake;
   private boolean isChunked;
   private boolean endsWithClose;
   private boolean isReusable;
@@ -77,6 +78,11 @@ final class Connection {
 
   boolean isConnected() {
     return in != null;
+  }
+
+  /** A server has accepted the connection, but TLS is not set up yet. */
+  boolean isInHandshake() {
+    return isInHandshake;
   }
 
   boolean isReusable() {
@@ -114,12 +120,14 @@ final class Connection {
     var socket = channel.socket();
     socket.setTcpNoDelay(true);
     if (address.hasTls()) {
+      isInHandshake = true;
       String host = address.host().replaceAll("[\\[\\]]", "");
       var secure = (SSLSocket) tls.get().createSocket(socket, host, address.port(), true);
       SSLParameters parameters = secure.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       secure.setSSLParameters(parameters);
       secure.startHandshake();
+      isInHandshake = false;
       socket = secure;
     }
     use(socket.getInputStream(), socket.getOutputStream());
