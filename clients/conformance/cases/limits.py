@@ -66,8 +66,9 @@ async def many_holds_share_their_requests(stage: Stage) -> None:
     for job in jobs:
         await job.started()
     before = len(agents.requests)
-    await until(lambda: sum(len(one.calls) for one in agents.requests[before:]) >= len(jobs),
-                "the locks are renewed")
+    # It does not wait for a client that is already far above the limit of requests.
+    await until(lambda: sum(len(one.calls) for one in agents.requests[before:]) >= len(jobs) or
+                len(agents.requests) - before > len(jobs) / 5, "the locks are renewed")
     sizes = [len(request.calls) for request in agents.requests[before:]]
     expect(sum(sizes) > 10 * len(sizes), f"{sum(sizes)} renewals have taken {len(sizes)} requests")
 
